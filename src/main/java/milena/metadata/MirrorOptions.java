@@ -32,7 +32,12 @@ public record MirrorOptions(
   }
 
   public Predicate<String> topicFilter() {
-    return topicFilter(topics).and(filter(except).negate());
+    return topicFilter(topics).and(exceptFilter().negate());
+  }
+
+  /** Selects the topics that are not copied, even if they have a mirror. */
+  public Predicate<String> exceptFilter() {
+    return filter(except);
   }
 
   /** Selects the matching topics, except for internal ones. */

@@ -104,17 +104,16 @@ public final class MirrorCommands {
       implements MirrorCommand {
     @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
-      return MirrorDecisions.promote(image, source, pattern, term.wallMs())
-          .map(MirrorsChanged::new);
+      return MirrorDecisions.promote(image, source, pattern).map(MirrorsChanged::new);
     }
   }
 
-  /** Records that these compacted mirrors have caught up. */
+  /** Changes nothing. Brokers of release 0.5 send it every hour. */
   public record MarkCaughtUp(List<String> topics, ActorRef<MirrorsChanged> replyTo)
       implements MirrorCommand {
     @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
-      return MirrorDecisions.markCaughtUp(image, topics, term.wallMs()).map(MirrorsChanged::new);
+      return Proposal.reply(new MirrorsChanged(Outcome.SUCCESS));
     }
   }
 
@@ -127,13 +126,18 @@ public final class MirrorCommands {
     }
   }
 
-  /** Records the topics that have skipped offsets, and those that may lack tombstones. */
+  /** See {@link MirrorDecisions#noteLosses}. Release 0.5 sends null for {@code complete}. */
   public record NoteLosses(
-      String source, List<String> skipping, List<String> late, ActorRef<MirrorsChanged> replyTo)
+      String source,
+      List<String> skipping,
+      List<String> late,
+      List<String> complete,
+      ActorRef<MirrorsChanged> replyTo)
       implements MirrorCommand {
     @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
-      return MirrorDecisions.noteLosses(image, source, skipping, late, term.wallMs())
+      return MirrorDecisions.noteLosses(
+              image, source, skipping, late, complete == null ? List.of() : complete, term.wallMs())
           .map(MirrorsChanged::new);
     }
   }

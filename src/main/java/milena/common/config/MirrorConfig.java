@@ -23,8 +23,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param firstEpoch the first leader epoch in which records are copied, far above the source's
  * @param promotionEpoch the first leader epoch that accepts producers, or {@link #NOT_PROMOTED}
  * @param stopped the partitions that will never copy again
- * @param caughtUpMs a time at which the topic had all records of the source; updated hourly, and
- *     only for compacted topics
+ * @param caughtUpMs read only by releases 0.4 and 0.5
  * @param mayLackTombstones whether the source may have removed tombstones before they were copied
  */
 public record MirrorConfig(
@@ -155,19 +154,9 @@ public record MirrorConfig(
         mayLackTombstones);
   }
 
-  /**
-   * @param wasLate whether the topic was behind for longer than the source keeps tombstones
-   */
-  public MirrorConfig caughtUpAt(long nowMs, boolean wasLate) {
+  public MirrorConfig lackingTombstones(boolean mayLack) {
     return new MirrorConfig(
-        source,
-        sourceTopicId,
-        sinceMs,
-        firstEpoch,
-        promotionEpoch,
-        stopped,
-        nowMs,
-        mayLackTombstones || wasLate);
+        source, sourceTopicId, sinceMs, firstEpoch, promotionEpoch, stopped, caughtUpMs, mayLack);
   }
 
   /** The value of {@link #SETTING}: seven fields, then the stopped partitions. */

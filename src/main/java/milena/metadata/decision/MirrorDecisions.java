@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import milena.common.Amounts;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
@@ -83,7 +84,7 @@ public record MirrorDecisions(TopicDecisions topics) {
           source
               .topic(image, topic.name())
               .filter(mirror -> mirror.needsUpdate(topic))
-              .ifPresent(mirror -> update(delta, plans, mirror, topic, nowMs));
+              .ifPresent(mirror -> update(delta, plans, mirror, topic));
         }
       } catch (ApiException e) {
         error = failures.isEmpty() ? Errors.forException(e) : error;
@@ -145,22 +146,13 @@ public record MirrorDecisions(TopicDecisions topics) {
   }
 
   private void update(
-      MetadataDelta delta,
-      PartitionPlans plans,
-      MirrorTopic mirror,
-      SourceTopic topic,
-      long nowMs) {
+      MetadataDelta delta, PartitionPlans plans, MirrorTopic mirror, SourceTopic topic) {
     raiseEpochs(delta, mirror.topic(), mirror.config());
     if (topic.partitions() > mirror.topic().partitions().size()) {
       TopicDecisions.grow(
           delta, plans, new NewPartitions(topic.name(), topic.partitions(), Optional.empty()), 0);
     }
-    Map<String, String> settings = merged(mirror.settings(), topic.settings());
-    if (!MirrorTopic.isCompacted(mirror.settings())) {
-      // The time of catching up is only kept current while the topic is compacted.
-      settings.put(MirrorConfig.SETTING, mirror.config().caughtUpAt(nowMs, false).encode());
-    }
-    replaceSettings(delta, topic.name(), settings);
+    replaceSettings(delta, topic.name(), merged(mirror.settings(), topic.settings()));
   }
 
   private void replaceSettings(MetadataDelta delta, String topic, Map<String, String> settings) {
@@ -257,8 +249,7 @@ public record MirrorDecisions(TopicDecisions topics) {
             delta.add(new TopicEvent.TopicDeleted(old.id()));
             Map<String, String> own = new HashMap<>(source.options().topicSettings());
             own.putAll(aside.settings());
-            MirrorConfig config =
-                newConfig(source, topic, highestEpoch(old), sinceMs).caughtUpAt(nowMs, false);
+            MirrorConfig config = newConfig(source, topic, highestEpoch(old), sinceMs);
             create(
                 delta,
                 plans,
@@ -300,9 +291,7 @@ public record MirrorDecisions(TopicDecisions topics) {
     MirrorConfig config =
         MirrorConfig.in(settings)
             .filter(known -> !known.isPromoted())
-            .orElseGet(
-                () ->
-                    newConfig(source, topic, highestEpoch(own), sinceMs).caughtUpAt(nowMs, false));
+            .orElseGet(() -> newConfig(source, topic, highestEpoch(own), sinceMs));
     if (!config.source().equals(source.name())) {
       config.readOnlyError(own.name()).requireOk();
     }
@@ -317,7 +306,7 @@ public record MirrorDecisions(TopicDecisions topics) {
    * @param pattern empty for all mirrors, which also ends the copying of new topics and ACLs
    */
   public static Proposal<Outcome> promote(
-      ClusterImage image, String name, Optional<String> pattern, long nowMs) {
+      ClusterImage image, String name, Optional<String> pattern) {
     return MetadataDelta.allOrNothing(
         image,
         delta -> {
@@ -338,10 +327,8 @@ public record MirrorDecisions(TopicDecisions topics) {
             MirrorConfig config = mirror.config();
             if (!config.isPromoted()) {
               int epoch = Math.max(highestEpoch(mirror.topic()), config.firstEpoch()) + 1;
-              config =
-                  config
-                      .caughtUpAt(config.caughtUpMs(), mirror.mayLackTombstones(nowMs))
-                      .promotedIn(epoch);
+              config = config.promotedIn(epoch);
+
               store(delta, mirror.name(), config);
             }
             raiseEpochs(delta, mirror.topic(), config);
@@ -388,25 +375,18 @@ public record MirrorDecisions(TopicDecisions topics) {
     return delta.propose(Outcome.SUCCESS);
   }
 
-  /** Records that these mirrors have just had all records of their source. */
-  public static Proposal<Outcome> markCaughtUp(ClusterImage image, List<String> names, long nowMs) {
-    MetadataDelta delta = new MetadataDelta(image);
-    for (String name : names) {
-      MirrorTopic.find(image, name)
-          .filter(mirror -> !mirror.config().isPromoted())
-          .ifPresent(
-              mirror ->
-                  store(
-                      delta,
-                      name,
-                      mirror.config().caughtUpAt(nowMs, mirror.mayLackTombstones(nowMs))));
-    }
-    return delta.propose(Outcome.SUCCESS);
-  }
-
-  /** Records the mirrors whose source has removed records or tombstones before they were copied. */
+  /**
+   * Records the mirrors whose source has removed records or tombstones before they were copied.
+   *
+   * @param complete the mirrors that a comparison has found to lack no tombstones
+   */
   public static Proposal<Outcome> noteLosses(
-      ClusterImage image, String name, List<String> skipping, List<String> late, long nowMs) {
+      ClusterImage image,
+      String name,
+      List<String> skipping,
+      List<String> late,
+      List<String> complete,
+      long nowMs) {
     return MetadataDelta.allOrNothing(
         image,
         delta -> {
@@ -415,12 +395,12 @@ public record MirrorDecisions(TopicDecisions topics) {
           skipping.forEach(topic -> skippedMs.put(topic, nowMs));
           skippedMs.keySet().removeIf(topic -> source.topic(image, topic).isEmpty());
           SourceDecisions.store(delta, name, source.policy().withSkipped(skippedMs));
-          for (String topic : late) {
+          for (String topic : Stream.concat(late.stream(), complete.stream()).toList()) {
             source
                 .topic(image, topic)
                 .map(MirrorTopic::config)
                 .ifPresent(
-                    config -> store(delta, topic, config.caughtUpAt(config.caughtUpMs(), true)));
+                    config -> store(delta, topic, config.lackingTombstones(late.contains(topic))));
           }
         });
   }

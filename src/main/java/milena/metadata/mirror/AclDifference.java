@@ -30,12 +30,15 @@ public record AclDifference(List<AclBinding> added, List<AclBinding> removed) {
         minus(own, ofSource, AclPermissionType.ALLOW));
   }
 
+  public static boolean isCopied(AclBinding acl) {
+    return COPIED_TYPES.contains(acl.pattern().resourceType()) && !acl.isUnknown();
+  }
+
   private static List<AclBinding> minus(
       List<AclBinding> all, List<AclBinding> others, AclPermissionType first) {
     Set<AclBinding> excluded = new HashSet<>(others);
     return all.stream()
-        .filter(acl -> COPIED_TYPES.contains(acl.pattern().resourceType()))
-        .filter(acl -> !acl.isUnknown() && !excluded.contains(acl))
+        .filter(acl -> isCopied(acl) && !excluded.contains(acl))
         .sorted(Comparator.comparing(acl -> acl.entry().permissionType() != first))
         .limit(LIST_MAX)
         .toList();

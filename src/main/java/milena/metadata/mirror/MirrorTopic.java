@@ -16,8 +16,6 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param settings the topic's own settings
  */
 public record MirrorTopic(TopicImage topic, MirrorConfig config, Map<String, String> settings) {
-  private static final long MARK_INTERVAL_MS = 3_600_000;
-
   /** Empty if the topic doesn't exist, or never was a mirror. */
   public static Optional<MirrorTopic> find(ClusterImage image, String name) {
     Map<String, String> settings =
@@ -109,24 +107,12 @@ public record MirrorTopic(TopicImage topic, MirrorConfig config, Map<String, Str
     return topic.partitions().stream().anyMatch(each -> each.leaderEpoch() < config.minEpoch());
   }
 
-  /** Whether it is time to record again that this mirror has caught up. */
-  public boolean needsCaughtUpMark(long nowMs) {
-    return !config.isPromoted()
-        && isCompacted(settings)
-        && nowMs - config.caughtUpMs() >= MARK_INTERVAL_MS;
-  }
-
-  /** Whether this mirror has ever been behind for longer than the source keeps tombstones. */
-  public boolean mayLackTombstones(long nowMs) {
-
-    return config.mayLackTombstones()
-        || (needsCaughtUpMark(nowMs)
-            && nowMs - config.caughtUpMs() > Math.max(deleteRetentionMs(), 2 * MARK_INTERVAL_MS));
-  }
-
-  /** How long the source keeps tombstones. */
-  public long deleteRetentionMs() {
-    return Long.parseLong(settings.getOrDefault("delete.retention.ms", "0").trim());
+  /** How long the source keeps a topic's tombstones. */
+  public static long tombstoneRetentionMs(ClusterImage image, String topic) {
+    Map<String, String> own = image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+    return isCompacted(own)
+        ? limitOf(own.getOrDefault("delete.retention.ms", "0"))
+        : Long.MAX_VALUE;
   }
 
   public static boolean isCompacted(Map<String, String> settings) {

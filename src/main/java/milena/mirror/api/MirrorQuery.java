@@ -45,6 +45,8 @@ public record MirrorQuery(
     LED_RECORDS,
     /** Between brokers: the report's partitions that the receiver leads. */
     LED_PARTITIONS,
+    /** Between brokers: the led partitions that were suspected to lack tombstones, but don't. */
+    LED_TOMBSTONES,
     /** Between brokers: the objection to adopting each led partition; empty if there is none. */
     ADOPTION
   }

@@ -116,22 +116,17 @@ public final class MirrorCommand extends ClusterCommandGroup {
     @Override
     void execute() {
       List<Difference> differences =
-          compare(source, MirrorQuery.ALL_TOPICS, SOURCE_TIMEOUT_MS, false);
-      // A source that is gone has nothing more to copy.
-      List<String> remaining =
-          textsOf(
-              differences,
-              each ->
-                  each.effect() != Difference.Effect.NOTE
-                      && each.kind() != Difference.Kind.UNKNOWN);
+          compare(source, MirrorQuery.ALL_TOPICS, SOURCE_TIMEOUT_MS, false).stream()
+              .map(Difference::atEnd)
+              .toList();
+      String remaining = obstacles(differences, false);
       boolean hasMirrors =
           report(source, MirrorQuery.ALL_TOPICS, 0).topics().stream()
               .anyMatch(topic -> topic.state() != MirrorReport.State.PROMOTED);
-      if (!hasMirrors && !remaining.isEmpty()) {
+      if (!hasMirrors && !remaining.isEmpty() && !confirmation.isGiven()) {
+        list(differences.stream().filter(each -> !each.stops(false)).toList());
         confirmation.require(
-            "The move from '%s' is not complete: %s"
-                .formatted(source, String.join(" Also, ", remaining)),
-            source);
+            "The move from '%s' may not be complete: %s".formatted(source, remaining), source);
       }
       change(MirrorChange.of(MirrorChange.Action.END, source, ""));
       tell(

@@ -1,8 +1,8 @@
 package milena.mirror.cli;
 
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.DirectBrokerClient;
@@ -82,8 +82,12 @@ abstract class MirrorSubcommand extends ClientCommand {
     }
   }
 
-  static List<String> textsOf(List<Difference> differences, Predicate<Difference> which) {
-    return differences.stream().filter(which).map(Difference::text).toList();
+  /** Joins the differences that stop a command; empty if there are none. */
+  static String obstacles(List<Difference> differences, boolean isAccepted) {
+    return differences.stream()
+        .filter(each -> each.stops(isAccepted))
+        .map(Difference::text)
+        .collect(Collectors.joining(" Also, "));
   }
 
   final void list(List<Difference> differences) {
@@ -91,7 +95,7 @@ abstract class MirrorSubcommand extends ClientCommand {
       differences.forEach(
           each ->
               say(
-                  (each.effect() == Difference.Effect.NOTE ? "Note: " : "Warning: ")
+                  (each.verdict() == Difference.Verdict.NOTE ? "Note: " : "Warning: ")
                       + each.text()));
     }
   }
@@ -113,26 +117,30 @@ abstract class MirrorSubcommand extends ClientCommand {
   }
 
   /**
-   * Repeats a check until it finds no obstacle. After the timeout, it fails with the last obstacles
-   * in place of {@code %s}.
+   * Repeats a comparison until no difference stops the command, and returns the remaining ones.
+   *
+   * @param failure supplies the message after the timeout, with {@code %s} for the differences
    */
-  final void await(Supplier<List<String>> check, String failure) throws InterruptedException {
+  final List<Difference> await(
+      Supplier<List<Difference>> comparison, boolean isAccepted, Supplier<String> failure)
+      throws InterruptedException {
     long deadlineMs = Time.SYSTEM.hiResClockMs() + 1000L * cluster.timeoutSeconds(WAIT_SECONDS);
     while (true) {
-      List<String> obstacles;
+      List<Difference> differences;
       try {
-        obstacles = check.get();
+        differences = comparison.get();
       } catch (RetriableException e) {
-        obstacles = List.of(e.getMessage());
+        differences = List.of(new Difference(Difference.Kind.UNKNOWN, e.getMessage()));
       }
+      String obstacles = obstacles(differences, isAccepted);
       if (obstacles.isEmpty()) {
-        return;
+        return differences;
       }
       if (Time.SYSTEM.hiResClockMs() >= deadlineMs) {
+        list(differences.stream().filter(each -> !each.stops(isAccepted)).toList());
         throw new CommandFailure(
-            failure.formatted(
-                String.join(
-                    "; ", obstacles.stream().map(each -> each.replaceFirst("\\.$", "")).toList())));
+            failure.get().formatted(obstacles)
+                + (obstacles(differences, true).isEmpty() ? " To accept that, add --yes." : ""));
       }
       Thread.sleep(POLL_MS);
     }

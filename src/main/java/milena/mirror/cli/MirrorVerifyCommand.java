@@ -50,16 +50,11 @@ final class MirrorVerifyCommand extends MirrorSubcommand {
       }
     }
     differences.addAll(compare(source, topics, SOURCE_TIMEOUT_MS, true));
-    boolean isSafe =
-        differences.stream()
-            .allMatch(
-                each ->
-                    each.effect() == Difference.Effect.NOTE
-                        || each.kind() == Difference.Kind.ACTIVE_GROUP);
+    boolean isSafe = obstacles(differences, false).isEmpty();
     tell(
         (isSafe
                 ? "This cluster has all selected records and offsets of the source '%s'."
-                : "This cluster differs from the source '%s'.")
+                : "This cluster differs or may differ from the source '%s'.")
             .formatted(source),
         Map.of("source", source, "verified", isSafe, "differences", differences));
     list(differences);
@@ -72,7 +67,7 @@ final class MirrorVerifyCommand extends MirrorSubcommand {
     while (!progress.diverges() && progress.offset() < end) {
       long from = progress.offset();
       try {
-        await(() -> step(at, from), "%s.");
+        await(() -> step(at, from), false, () -> "%s");
       } catch (CommandFailure e) {
         return Optional.of(new Difference(Difference.Kind.UNKNOWN, e.getMessage()));
       }
@@ -84,16 +79,20 @@ final class MirrorVerifyCommand extends MirrorSubcommand {
             found ->
                 new Difference(
                     Difference.Kind.RECORDS,
+                    Difference.Verdict.ACCEPTABLE,
                     "the source has a different record at offset %d of %s."
                         .formatted(found.offset(), at)));
   }
 
-  private List<String> step(TopicPartition at, long from) {
+  private List<Difference> step(TopicPartition at, long from) {
     progress =
         query(
             MirrorQuery.records(MirrorQuery.Type.RECORDS, source, at, from), RecordProgress.class);
     return progress.diverges() || progress.offset() > from || from >= progress.end()
         ? List.of()
-        : List.of("the source sends no records of %s at offset %d".formatted(at, from));
+        : List.of(
+            new Difference(
+                Difference.Kind.UNKNOWN,
+                "the source sends no records of %s at offset %d.".formatted(at, from)));
   }
 }

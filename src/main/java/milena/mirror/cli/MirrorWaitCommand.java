@@ -3,15 +3,17 @@ package milena.mirror.cli;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import milena.cli.client.Confirmation;
 import milena.cli.client.Results;
-import milena.common.Amounts;
 import milena.mirror.api.MirrorQuery;
+import milena.mirror.core.Difference;
 import milena.mirror.runtime.offsets.GroupProgress;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "wait",
     description =
         "Waits until a group has no members at the source, and its last commits and configs are copied. After"
-            + " --timeout (here 60 s by default), it exits with 1.")
+            + " --timeout (here 60 s by default), it exits with 1. --yes accepts the differences that waiting does not end.")
 final class MirrorWaitCommand extends MirrorSubcommand {
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
   private String source;
@@ -32,11 +34,14 @@ final class MirrorWaitCommand extends MirrorSubcommand {
       description = "The group to move.")
   private String group;
 
+  @Mixin private Confirmation confirmation;
+
   private GroupProgress progress;
 
   @Override
   void execute() throws InterruptedException {
-    await(this::obstacles, "The group cannot move yet: %s.");
+    List<Difference> differences =
+        await(this::compare, confirmation.isGiven(), () -> "The group cannot move yet: %s");
     if (!progress.configs().isEmpty()) {
       copyConfigs();
     }
@@ -48,7 +53,16 @@ final class MirrorWaitCommand extends MirrorSubcommand {
     tell(
         message.formatted(group)
             + (progress.configs().isEmpty() ? "" : " Its configs are set here."),
-        Map.of("source", source, "group", group, "has_offsets", progress.hasOffsets()));
+        Map.of(
+            "source",
+            source,
+            "group",
+            group,
+            "has_offsets",
+            progress.hasOffsets(),
+            "differences",
+            differences));
+    list(differences);
   }
 
   /** A config that the group has here stays as it is. */
@@ -74,11 +88,8 @@ final class MirrorWaitCommand extends MirrorSubcommand {
     }
   }
 
-  private List<String> obstacles() {
+  private List<Difference> compare() {
     progress = query(MirrorQuery.of(MirrorQuery.Type.GROUP, source, group), GroupProgress.class);
-    if (progress.hasMembers()) {
-      return List.of(group + " still has members at the source");
-    }
-    return progress.pending().isEmpty() ? List.of() : List.of(Amounts.firstOf(progress.pending()));
+    return progress.differences();
   }
 }

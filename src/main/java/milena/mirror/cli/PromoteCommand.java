@@ -2,11 +2,9 @@ package milena.mirror.cli;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.cli.client.CommandFailure;
@@ -20,6 +18,7 @@ import milena.mirror.api.MirrorChange.Action;
 import milena.mirror.api.MirrorQuery;
 import milena.mirror.core.Difference;
 import milena.mirror.core.Difference.Kind;
+import milena.mirror.core.Differences;
 import milena.mirror.core.MirrorReport;
 import milena.mirror.core.MirrorReport.Partition;
 import milena.mirror.core.MirrorReport.State;
@@ -42,18 +41,8 @@ import picocli.CommandLine.Parameters;
     description =
         "Makes mirrors ordinary, writable topics. Stop the source's producers first: the command waits"
             + " until the source has been idle for 5 s and everything is copied. After --timeout (here 60 s"
-            + " by default), it changes nothing and exits with 1. It is safe to repeat.")
+            + " by default), it changes nothing and exits with 1. --yes accepts the differences that waiting does not end. It is safe to repeat.")
 final class PromoteCommand extends MirrorSubcommand {
-  private static final Set<Kind> MAY_LACK_RECORDS =
-      EnumSet.of(Kind.UNKNOWN, Kind.TOPIC, Kind.TOMBSTONES);
-  private static final Set<Kind> REMARKS =
-      EnumSet.of(
-          Kind.OFFSETS,
-          Kind.RETENTION,
-          Kind.GROUP_STATE,
-          Kind.SKIPPED_OFFSETS,
-          Kind.PROMOTED_RETENTION);
-
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
   private String source;
 
@@ -67,7 +56,8 @@ final class PromoteCommand extends MirrorSubcommand {
 
   @Option(
       names = "--force",
-      description = "Don't wait for the source. Records that are not copied yet are lost.")
+      description =
+          "Fail over: don't wait for the source. Records that are not copied yet are lost.")
   private boolean force;
 
   @Option(names = "--dry-run", description = "Check and report, but change nothing.")
@@ -76,6 +66,7 @@ final class PromoteCommand extends MirrorSubcommand {
   @Mixin private Confirmation confirmation;
 
   private final PromotionReadiness readiness = new PromotionReadiness();
+  private String refusal = "Nothing was promoted. %s";
   private boolean isCommitted;
 
   @Override
@@ -85,35 +76,26 @@ final class PromoteCommand extends MirrorSubcommand {
     }
     topics = all ? MirrorQuery.ALL_TOPICS : pattern("--topics", topics);
     if (!force) {
-      await(
-          this::obstacles,
-          "Nothing was promoted. %s. Retry, or accept the loss of records with --force.");
+      await(this::compare, confirmation.isGiven(), () -> refusal);
     } else if (!dryRun) {
       confirmation.askAtTerminal(
           "Records that are not copied yet will stay missing here; --dry-run lists them.", source);
     }
     List<Difference> ahead = force ? offsetsBeyondTheCopy() : List.of();
     if (!dryRun) {
-      await(this::promote, "The promotion is not complete. %s. Repeat the command.");
+      await(this::promote, false, () -> "The promotion is not complete. %s Repeat the command.");
     }
     MirrorReport report =
         query(
             MirrorQuery.report(source, topics, MirrorQuery.BRIEF_TIMEOUT_MS).withLosses(),
             MirrorReport.class);
-    if (!all && report.partitions().isEmpty()) {
-      throw new CommandFailure(
-          "No mirror of the source '%s' matches '%s'.".formatted(source, topics));
-    }
+    requireMatch(report);
     // A forced promotion must not wait for a source that is down.
     List<Difference> differences =
         report.sourceError().isEmpty()
             ? compare(source, topics, MirrorQuery.BRIEF_TIMEOUT_MS, false)
             : List.of();
-    print(
-        report,
-        Stream.concat(
-                ahead.stream(), differences.stream().filter(each -> each.kind() != Kind.RECORDS))
-            .toList());
+    print(report, Stream.concat(ahead.stream(), differences.stream()).toList());
     List<TopicPartition> late = readiness.lateWrites(report);
     if (!dryRun && !late.isEmpty()) {
       throw new CommandFailure(
@@ -123,25 +105,34 @@ final class PromoteCommand extends MirrorSubcommand {
     }
   }
 
-  private List<String> obstacles() {
-    MirrorReport report = report(source, topics, SOURCE_TIMEOUT_MS);
-    List<String> obstacles = readiness.obstacles(report, Time.SYSTEM.hiResClockMs());
-    boolean hasMirrors =
-        report.partitions().stream().anyMatch(each -> each.state() == State.FOLLOWING);
-    if (!obstacles.isEmpty()) {
-      return obstacles;
+  private void requireMatch(MirrorReport report) {
+    if (!all && report.partitions().isEmpty()) {
+      throw new CommandFailure(
+          "No mirror of the source '%s' matches '%s'.".formatted(source, topics));
     }
-    // The source may be gone when the command is repeated.
-    obstacles =
-        textsOf(
-            compare(source, topics, SOURCE_TIMEOUT_MS, false),
-            each ->
-                each.effect() == Difference.Effect.HARMFUL
-                    && (hasMirrors || each.kind() != Kind.UNKNOWN));
-    // The comparison takes time, in which a producer may have written again.
-    return obstacles.isEmpty()
-        ? readiness.obstacles(report(source, topics, SOURCE_TIMEOUT_MS), Time.SYSTEM.hiResClockMs())
-        : obstacles;
+  }
+
+  private List<Difference> compare() {
+    List<Difference> differences = new ArrayList<>(busyPartitions());
+    if (differences.isEmpty()) {
+      differences.addAll(compare(source, topics, SOURCE_TIMEOUT_MS, false));
+      // The comparison takes time, in which a producer may have written again.
+      differences.addAll(busyPartitions());
+    }
+    return differences;
+  }
+
+  private List<Difference> busyPartitions() {
+    MirrorReport report = report(source, topics, SOURCE_TIMEOUT_MS);
+    requireMatch(report);
+    refusal =
+        (report.partitions().stream().anyMatch(each -> each.state() == State.PROMOTED)
+                ? "Nothing was changed; the promoted topics stay promoted. %s"
+                : "Nothing was promoted. %s")
+            + (report.sourceError().isEmpty()
+                ? ""
+                : " If the source is lost, fail over with --force.");
+    return readiness.obstacles(report, Time.SYSTEM.hiResClockMs());
   }
 
   /** A group that has committed such an offset here would skip the next records of producers. */
@@ -151,7 +142,7 @@ final class PromoteCommand extends MirrorSubcommand {
       Map<String, ListConsumerGroupOffsetsSpec> moved =
           list(MirrorQuery.Type.MOVED_GROUPS, source).stream()
               .collect(Collectors.toMap(group -> group, any -> new ListConsumerGroupOffsetsSpec()));
-      List<String> ahead = new ArrayList<>();
+      Differences ahead = new Differences();
       if (!moved.isEmpty()) {
         var commits =
             Results.await(
@@ -169,13 +160,14 @@ final class PromoteCommand extends MirrorSubcommand {
                     (at, commit) -> {
                       if (commit != null
                           && commit.offset() > ends.getOrDefault(at, Long.MAX_VALUE)) {
-                        ahead.add("%s at %d of %s".formatted(group, commit.offset(), at));
+                        ahead.add(
+                            Kind.OFFSETS,
+                            "%s at %d of %s".formatted(group, commit.offset(), at),
+                            "groups have committed beyond the promotion offset, and would skip new records: %s. Reset them before you start the producers.");
                       }
                     }));
       }
-      return Kind.OFFSETS.of(
-          ahead,
-          "groups have committed beyond the promotion offset, and would skip new records: %s. Reset them before you start the producers.");
+      return ahead.list();
     } catch (KafkaException | CommandFailure e) {
       // Nothing may prevent a forced promotion.
       return List.of(
@@ -203,29 +195,31 @@ final class PromoteCommand extends MirrorSubcommand {
   }
 
   /** Sends the command until it succeeds, and names the partitions that accept no records yet. */
-  private List<String> promote() {
+  private List<Difference> promote() {
     if (!isCommitted) {
       change(MirrorChange.of(all ? Action.PROMOTE_ALL : Action.PROMOTE, source, topics));
       isCommitted = true;
     }
-    List<TopicPartition> waiting =
-        report(source, topics, 0).partitions().stream()
-            .filter(each -> each.state() != State.PROMOTED)
-            .map(Partition::name)
-            .toList();
-    return waiting.isEmpty()
-        ? List.of()
-        : List.of("No leader accepts records for " + Amounts.firstOf(waiting));
+    Differences waiting = new Differences();
+    report(source, topics, 0).partitions().stream()
+        .filter(each -> each.state() != State.PROMOTED)
+        .forEach(
+            each -> waiting.add(Kind.RECORDS, each.name(), "No leader accepts records for %s."));
+    return waiting.list();
   }
 
   private void print(MirrorReport report, List<Difference> differences) {
     ResultTable rows =
         new ResultTable(
             "topic", "partition", "promotion_offset", "last_record", "missing", "missing_offsets");
-    boolean isComplete =
-        report.sourceError().isEmpty()
-            && differences.stream().noneMatch(each -> MAY_LACK_RECORDS.contains(each.kind()));
-    boolean hasRemarks = differences.stream().anyMatch(each -> REMARKS.contains(each.kind()));
+    boolean isComplete = report.sourceError().isEmpty();
+    boolean hasRemarks =
+        differences.stream()
+            .anyMatch(
+                each ->
+                    each.stops(false)
+                        || each.kind() == Kind.SKIPPED_OFFSETS
+                        || each.kind() == Kind.PROMOTED_RETENTION);
     for (Partition each : report.partitions()) {
       // Offsets say nothing about records if the source was truncated or has diverged.
       long missing =
@@ -244,7 +238,9 @@ final class PromoteCommand extends MirrorSubcommand {
                 ? "Dry run: nothing was promoted."
                 : "Promoted the mirrors of the source '" + source + "'.")
             + (isComplete
-                ? (hasRemarks ? " Its records are copied, but see below." : " Nothing is missing.")
+                ? (hasRemarks
+                    ? " The records of these partitions are copied, but see below."
+                    : " Nothing is missing.")
                 : " The source may have records that are missing here.")
             + (report.sourceError().isEmpty() ? "" : " It is unavailable: " + report.sourceError());
     show(

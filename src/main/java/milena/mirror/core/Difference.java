@@ -1,56 +1,63 @@
 package milena.mirror.core;
 
-import java.util.Collection;
-import java.util.List;
-import milena.common.Amounts;
-
 /**
  * One result of comparing this cluster with a source. It travels as JSON.
  *
+ * @param verdict null, as from release 0.5, for the usual verdict of the kind
  * @param text a sentence for the operator, with the remedy
  */
-public record Difference(Kind kind, String text) {
-  /** What a difference means for a migration, from the gravest on. */
-  public enum Effect {
-    /** Clients that move now lose or repeat records. It prevents a planned promotion. */
-    HARMFUL,
-    /** Something can still move after the promotion, but not after the source's end. */
-    UNFINISHED,
+public record Difference(Kind kind, Verdict verdict, String text) {
+  /** What a difference means for each step of a migration, from the gravest on. */
+  public enum Verdict {
+    /** Records or commits are still to be copied. */
+    BLOCKING,
+    /** Waiting may not help, so the operator must fix it, or accept it with {@code --yes}. */
+    ACCEPTABLE,
     NOTE
   }
 
+  /** The commands of release 0.5 know exactly these names. */
   public enum Kind {
-    /** A part of the comparison has failed. */
-    UNKNOWN(Effect.HARMFUL),
-    TOPIC(Effect.HARMFUL),
-    RECORDS(Effect.HARMFUL),
-    TOMBSTONES(Effect.HARMFUL),
-    OFFSETS(Effect.HARMFUL),
-    RETENTION(Effect.HARMFUL),
-    GROUP_STATE(Effect.UNFINISHED),
-    ACTIVE_GROUP(Effect.UNFINISHED),
-    PROMOTED_RETENTION(Effect.NOTE),
-    SKIPPED_OFFSETS(Effect.NOTE),
-    SET_ASIDE(Effect.NOTE),
-    SETTING(Effect.NOTE),
-    ACCESS(Effect.NOTE),
-    SCHEMAS(Effect.NOTE);
+    /** A part of the comparison has failed, or the source may hide something. */
+    UNKNOWN(Verdict.BLOCKING),
+    TOPIC(Verdict.ACCEPTABLE),
+    RECORDS(Verdict.BLOCKING),
+    TOMBSTONES(Verdict.ACCEPTABLE),
+    OFFSETS(Verdict.ACCEPTABLE),
+    RETENTION(Verdict.ACCEPTABLE),
+    GROUP_STATE(Verdict.NOTE),
+    ACTIVE_GROUP(Verdict.NOTE),
+    PROMOTED_RETENTION(Verdict.NOTE),
+    SKIPPED_OFFSETS(Verdict.NOTE),
+    SET_ASIDE(Verdict.NOTE),
+    SETTING(Verdict.NOTE),
+    ACCESS(Verdict.NOTE),
+    SCHEMAS(Verdict.NOTE);
 
-    private final Effect effect;
+    private final Verdict usual;
 
-    Kind(Effect effect) {
-      this.effect = effect;
-    }
-
-    /** Returns one difference for all names, which replace {@code %s}; none without names. */
-    public List<Difference> of(Collection<?> names, String format) {
-      return names.isEmpty()
-          ? List.of()
-          : List.of(new Difference(this, format.replace("%s", Amounts.firstOf(names))));
+    Kind(Verdict usual) {
+      this.usual = usual;
     }
   }
 
-  public Effect effect() {
-    return kind.effect;
+  public Difference {
+    verdict = verdict == null ? kind.usual : verdict;
+  }
+
+  public Difference(Kind kind, String text) {
+    this(kind, null, text);
+  }
+
+  /** Whether a command fails because of this difference. */
+  public boolean stops(boolean isAccepted) {
+    return verdict == Verdict.BLOCKING || verdict == Verdict.ACCEPTABLE && !isAccepted;
+  }
+
+  /** A group can move after the promotion, but not after the source is removed. */
+  public Difference atEnd() {
+    return kind == Kind.GROUP_STATE || kind == Kind.ACTIVE_GROUP
+        ? new Difference(kind, Verdict.ACCEPTABLE, text)
+        : this;
   }
 }

@@ -57,7 +57,7 @@ public final class MirrorHealth {
         "stopped partitions",
         led,
         status -> status.state() == MirrorStatus.State.STOPPED,
-        "%s stopped permanently, because %s. The mirror may be the last copy of its records: promote it with --force, or set it aside and copy it again with 'milena mirror recopy'.");
+        "%s stopped permanently, because %s. The mirror may be the last copy of its records: promote it with --yes, or set it aside and copy it again with 'milena mirror recopy'.");
     errorFor(
         "waiting partitions",
         led,

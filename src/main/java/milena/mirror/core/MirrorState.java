@@ -81,7 +81,8 @@ public final class MirrorState {
   private long copiedBytes;
   private long skippedOffsets;
   private long caughtUpMs;
-  private long gapLagMs;
+  private long lateGaps;
+  private long tombstoneRetentionMs = Long.MAX_VALUE;
   private final DelayedStart delayedStart = new DelayedStart();
   private long deletionDelayMs;
 
@@ -124,6 +125,10 @@ public final class MirrorState {
   /** Keeps records for this long after the source has deleted them. */
   public void delayDeletions(long delayMs) {
     deletionDelayMs = delayMs;
+  }
+
+  public void onTombstoneRetention(long retentionMs) {
+    tombstoneRetentionMs = retentionMs;
   }
 
   /** Starts the check of the mirror's log. Call {@link #onOverlapFound} next. */
@@ -216,8 +221,8 @@ public final class MirrorState {
     if (fetched.records().hasRemaining() && !advances(next, nowMs)) {
       return null;
     }
-    if (batches.isCompacted() && logEnd > logStart) {
-      gapLagMs = Math.max(gapLagMs, nowMs - caughtUpMs);
+    if (batches.isCompacted() && logEnd > logStart && nowMs - caughtUpMs > tombstoneRetentionMs) {
+      lateGaps++;
     }
     long newStart = Math.min(dueStart, next);
     // A new mirror starts wherever its source does.
@@ -314,7 +319,7 @@ public final class MirrorState {
         isFirstAttempt ? followedMs : caughtUpMs,
         copiedBytes,
         skippedOffsets,
-        gapLagMs);
+        lateGaps);
   }
 
   private State shownState() {

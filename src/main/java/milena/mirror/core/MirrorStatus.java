@@ -11,8 +11,8 @@ package milena.mirror.core;
  * @param caughtUpMs the last time at which the source had nothing that the mirror lacks now
  * @param copiedBytes counted while this broker leads, like {@code skippedOffsets}
  * @param skippedOffsets offsets that the source deleted before they were copied
- * @param gapLagMs the longest lag with which the mirror has copied offsets that the source had
- *     compacted
+ * @param lateGaps how often compacted offsets were copied with a lag over the retention of
+ *     tombstones
  */
 public record MirrorStatus(
     State state,
@@ -24,7 +24,7 @@ public record MirrorStatus(
     long caughtUpMs,
     long copiedBytes,
     long skippedOffsets,
-    long gapLagMs) {
+    long lateGaps) {
 
   /** What the leader does. */
   public enum State {

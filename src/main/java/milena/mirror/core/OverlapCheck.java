@@ -2,9 +2,13 @@ package milena.mirror.core;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
 import milena.record.RecordCursor;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * Verifies that a source's log still continues a mirror's. The mirror has none of the source's
@@ -16,7 +20,9 @@ import milena.record.RecordCursor;
  * @param end the mirror's log end offset
  */
 public record OverlapCheck(OverlapCheck.LogReader log, long logStart, long end) {
-  /** Reads the mirror's log. */
+  private static final int REMOVED_KEYS_MAX = 100_000;
+
+  /** Reads a log. */
   @FunctionalInterface
   public interface LogReader {
     /** Returns at least one batch, if there is any at or after the offset. */
@@ -74,6 +80,30 @@ public record OverlapCheck(OverlapCheck.LogReader log, long logStart, long end) 
       }
       return new Comparison(false, Math.min(end, Math.max(offset, theirs.readEnd)), hasMatch);
     }
+  }
+
+  /**
+   * Whether the mirror may have a value that a missed tombstone has deleted: one that the source
+   * has removed, although no later record here has its key.
+   */
+  public boolean mayLackTombstones(LogReader source, long from) throws IOException {
+    Set<UUID> removedKeys = new HashSet<>();
+    try (Entries theirs = new Entries(source, from);
+        Entries ours = new Entries(log, from)) {
+      for (long offset = from;
+          removedKeys.size() < REMOVED_KEYS_MAX && ours.seek(offset);
+          offset = ours.to) {
+        if (ours.isRecord && ours.records.hasKey()) {
+          UUID key = UUID.nameUUIDFromBytes(Utils.toArray(ours.records.key()));
+          if (ours.records.hasValue() && (!theirs.seek(ours.from) || theirs.from > ours.from)) {
+            removedKeys.add(key);
+          } else {
+            removedKeys.remove(key);
+          }
+        }
+      }
+    }
+    return !removedKeys.isEmpty();
   }
 
   /** Steps through a log's entries: its committed records and its dropped batches. */

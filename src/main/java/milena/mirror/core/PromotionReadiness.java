@@ -1,15 +1,13 @@
 package milena.mirror.core;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import milena.common.Amounts;
 import milena.mirror.core.MirrorReport.Partition;
 import org.apache.kafka.common.TopicPartition;
 
-/** Decides from successive reports whether a promotion would lose nothing. Single-threaded. */
+/** Decides from successive reports whether producers have stopped. Single-threaded. */
 public final class PromotionReadiness {
   /** Producers count as stopped when the source's end offsets have not moved for this long. */
   public static final long QUIET_MS = 5_000;
@@ -18,25 +16,22 @@ public final class PromotionReadiness {
 
   private final Map<TopicPartition, SeenEnd> ends = new HashMap<>();
 
-  /** Returns the reasons to wait, with the partitions that they concern; none if all are ready. */
-  public List<String> obstacles(MirrorReport report, long nowMs) {
-    Map<String, List<TopicPartition>> byReason = new TreeMap<>();
+  /** Returns the reasons to wait for the partitions that follow. The comparison judges others. */
+  public List<Difference> obstacles(MirrorReport report, long nowMs) {
+    Differences found = new Differences();
     for (Partition partition : report.partitions()) {
       String reason =
           switch (partition.state()) {
-            case PROMOTING, PROMOTED -> "";
             case FOLLOWING ->
                 report.sourceError().isEmpty() ? obstacle(partition, nowMs) : report.sourceError();
             case CHECKING -> "the leader is comparing its last records with the source";
-            default -> partition.state() + ": " + partition.reason();
+            default -> "";
           };
       if (!reason.isEmpty()) {
-        byReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(partition.name());
+        found.add(Difference.Kind.RECORDS, partition.name(), "%s: " + reason + ".");
       }
     }
-    return byReason.entrySet().stream()
-        .map(each -> Amounts.firstOf(each.getValue()) + ": " + each.getKey())
-        .toList();
+    return found.list();
   }
 
   /** Returns the partitions that were checked here, and that lack records after their promotion. */

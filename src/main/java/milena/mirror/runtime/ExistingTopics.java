@@ -29,7 +29,7 @@ record ExistingTopics(MirrorContext context, SourceFiles files, RunningSources s
       SourceClient client, MirrorSource source, ClusterImage image, String pattern) {
     Predicate<String> isSelected =
         MirrorOptions.topicFilter(pattern)
-            .and(MirrorOptions.filter(source.options().except()).negate())
+            .and(source.options().exceptFilter().negate())
             .and(topic -> image.topic(topic) != null);
     List<SourceTopic> topics = SourceTopics.read(client, source, image, isSelected);
     if (topics.isEmpty()) {
@@ -128,7 +128,7 @@ record ExistingTopics(MirrorContext context, SourceFiles files, RunningSources s
               .map(each -> each.getKey() + " (" + each.getValue() + ")")
               .toList();
       throw Errors.POLICY_VIOLATION.exception(
-          "Cannot adopt %s. Nothing was changed. If the logs differ, the extra records exist only here: 'milena mirror recopy' sets them aside, and copies the topic again."
+          "Cannot adopt %s. Nothing was changed. If the logs differ, the extra records exist only here. While producers write here, keep the topic, and resend what only the source has. To give this cluster's records up instead, run 'milena mirror recopy'."
               .formatted(Amounts.firstOf(texts)));
     }
   }

@@ -6,12 +6,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
-import milena.common.TopicIdPartition;
 import milena.common.config.MirrorConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.MirrorOptions;
@@ -42,8 +40,14 @@ record LedMirrors(MirrorContext context, RunningSource running) {
     Map<TopicPartition, MirrorStatus> statuses = running.status();
     List<CompletableFuture<Partition>> described = new ArrayList<>();
     MirrorSource source = MirrorSource.require(image, query.source());
+    Predicate<String> isExcluded = source.options().exceptFilter();
     for (MirrorTopic mirror : source.topics(image, query.subject())) {
-      led(mirror.topic())
+      String suspension =
+          isExcluded.test(mirror.name())
+              ? "excluded by --except"
+              : source.policy().isPaused() ? "paused" : "";
+      context
+          .led(mirror.topic())
           .forEach(
               replica ->
                   described.add(
@@ -51,7 +55,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
                           mirror.config(),
                           replica,
                           statuses.get(replica.view().name()),
-                          source.policy().isPaused(),
+                          suspension,
                           query.showsLosses())));
     }
     return described.stream().map(MirrorResponses::await).toList();
@@ -59,12 +63,13 @@ record LedMirrors(MirrorContext context, RunningSource running) {
 
   /**
    * @param status null if the fetchers have not found the partition yet, or no longer copy it
+   * @param suspension why the operator has stopped the copying; otherwise empty
    */
   private CompletableFuture<Partition> describe(
       MirrorConfig config,
       PartitionHandle replica,
       MirrorStatus status,
-      boolean isPaused,
+      String suspension,
       boolean readsLastRecord) {
     PartitionView view = replica.view();
     int index = view.id().partition();
@@ -81,9 +86,9 @@ record LedMirrors(MirrorContext context, RunningSource running) {
       state = promotionOffset < 0 ? State.PROMOTING : State.PROMOTED;
       end = promotionOffset < 0 ? end : promotionOffset;
       reason = config.stopped().containsKey(index) ? config.stopped().get(index).text() : "";
-    } else if (isPaused) {
+    } else if (!suspension.isEmpty()) {
       state = State.WAITING;
-      reason = "paused";
+      reason = suspension;
     } else if (status != null) {
       state = State.valueOf(status.state().name());
       reason = status.reason();
@@ -126,7 +131,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
 
   List<Verdict> checkAdoption(String pattern) {
     List<PartitionHandle> replicas =
-        adoptable(context.image(), pattern).stream().flatMap(this::led).toList();
+        adoptable(context.image(), pattern).stream().flatMap(context::led).toList();
     Map<TopicPartition, Long> sourceStarts = sourceStartsOf(replicas);
     List<CompletableFuture<Verdict>> checks = new ArrayList<>();
     for (PartitionHandle replica : replicas) {
@@ -176,11 +181,5 @@ record LedMirrors(MirrorContext context, RunningSource running) {
         .sorted()
         .map(image::topic)
         .toList();
-  }
-
-  private Stream<PartitionHandle> led(TopicImage topic) {
-    return IntStream.range(0, topic.partitions().size())
-        .mapToObj(index -> context.replicas().find(new TopicIdPartition(topic.id(), index)))
-        .filter(replica -> replica != null && replica.view().leading());
   }
 }

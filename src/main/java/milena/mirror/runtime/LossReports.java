@@ -3,11 +3,9 @@ package milena.mirror.runtime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 import milena.broker.controller.MirrorCommands;
-import milena.metadata.mirror.MirrorTopic;
 import milena.mirror.core.MirrorStatus;
 import milena.mirror.runtime.source.MirrorResponses;
 import org.apache.kafka.common.TopicPartition;
@@ -20,6 +18,7 @@ final class LossReports {
   private final String source;
   private final MirrorContext context;
   private final Map<TopicPartition, Long> reportedSkips = new ConcurrentHashMap<>();
+  private final Map<TopicPartition, Long> reportedGaps = new ConcurrentHashMap<>();
 
   LossReports(String source, MirrorContext context) {
     this.source = source;
@@ -28,37 +27,41 @@ final class LossReports {
 
   /** Repeats a report with each call until the controller has committed it. */
   void check(Map<TopicPartition, MirrorStatus> led) {
-    reportedSkips.keySet().retainAll(led.keySet());
-    Map<TopicPartition, Long> skips = new HashMap<>();
-    Set<String> late = new TreeSet<>();
+    report(led, MirrorStatus::skippedOffsets, reportedSkips, true);
+    report(led, MirrorStatus::lateGaps, reportedGaps, false);
+  }
+
+  private void report(
+      Map<TopicPartition, MirrorStatus> led,
+      ToLongFunction<MirrorStatus> count,
+      Map<TopicPartition, Long> reported,
+      boolean areSkips) {
+    reported.keySet().retainAll(led.keySet());
+    Map<TopicPartition, Long> changed = new HashMap<>();
     led.forEach(
         (at, status) -> {
-          if (status.skippedOffsets() > 0
-              && status.skippedOffsets() != reportedSkips.getOrDefault(at, 0L)) {
-            skips.put(at, status.skippedOffsets());
-          }
-          if (status.gapLagMs() > 0 && hasMissedTombstones(at.topic(), status.gapLagMs())) {
-            late.add(at.topic());
+          long now = count.applyAsLong(status);
+          if (now == 0) {
+            reported.remove(at);
+          } else if (now != reported.getOrDefault(at, 0L)) {
+            changed.put(at, now);
           }
         });
-    if (skips.isEmpty() && late.isEmpty()) {
+    if (changed.isEmpty()) {
       return;
     }
-    List<String> skipping = skips.keySet().stream().map(TopicPartition::topic).distinct().toList();
+    List<String> topics = changed.keySet().stream().map(TopicPartition::topic).distinct().toList();
     context
         .controller()
         .<MirrorCommands.MirrorsChanged>ask(
             MirrorResponses.TIMEOUT_MS,
-            replyTo -> new MirrorCommands.NoteLosses(source, skipping, List.copyOf(late), replyTo))
-        .thenAccept(reply -> reportedSkips.putAll(reply.outcome().ok() ? skips : Map.of()));
-  }
-
-  private boolean hasMissedTombstones(String topic, long gapLagMs) {
-    return MirrorTopic.find(context.image(), topic)
-        .filter(
-            mirror ->
-                MirrorTopic.isCompacted(mirror.settings()) && !mirror.config().mayLackTombstones())
-        .filter(mirror -> gapLagMs > mirror.deleteRetentionMs())
-        .isPresent();
+            replyTo ->
+                new MirrorCommands.NoteLosses(
+                    source,
+                    areSkips ? topics : List.of(),
+                    areSkips ? List.of() : topics,
+                    List.of(),
+                    replyTo))
+        .thenAccept(reply -> reported.putAll(reply.outcome().ok() ? changed : Map.of()));
   }
 }

@@ -10,12 +10,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import milena.broker.controller.Controller;
 import milena.broker.controller.MirrorCommands.MirrorsChanged;
+import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.client.BrokerClient;
 import milena.common.Problems;
+import milena.common.TopicIdPartition;
 import milena.kafka.api.ControllerClient;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.api.TaggedJson;
@@ -80,5 +83,12 @@ public record MirrorContext(
         .map(result -> await(result, 2 * TIMEOUT_MS))
         .filter(Objects::nonNull)
         .toList();
+  }
+
+  /** The partitions of a topic that this broker leads. */
+  Stream<PartitionHandle> led(TopicImage topic) {
+    return IntStream.range(0, topic.partitions().size())
+        .mapToObj(index -> replicas.find(new TopicIdPartition(topic.id(), index)))
+        .filter(replica -> replica != null && replica.view().leading());
   }
 }

@@ -1,30 +1,33 @@
 package milena.mirror.runtime;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.broker.controller.MirrorCommands;
 import milena.common.ClientText;
 import milena.common.Problem;
 import milena.common.config.LogConfig;
 import milena.metadata.ClusterImage;
+import milena.metadata.MirrorOptions;
 import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;
 import milena.mirror.api.MirrorQuery;
+import milena.mirror.core.Difference;
+import milena.mirror.core.Differences;
 import milena.mirror.core.MirrorHealth;
+import milena.mirror.core.MirrorReport;
 import milena.mirror.core.MirrorReport.Partition;
 import milena.mirror.core.MirrorReport.State;
 import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.slf4j.Logger;
@@ -42,6 +45,9 @@ final class MirrorReconciler {
   /** Skipped offsets can't be repaired, so their warning ends by itself. */
   private static final long SKIP_WARNING_MS = 86_400_000;
 
+  /** The source logs each request that it denies. */
+  private static final long PROBE_INTERVAL_MS = 60_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(MirrorReconciler.class);
 
   private final MirrorContext context;
@@ -49,8 +55,12 @@ final class MirrorReconciler {
   private final MirrorHealth health;
   private long reachedMs = System.currentTimeMillis();
 
-  /** A busy mirror is never at the source's current end, so it is compared with earlier ends. */
-  private final Map<TopicPartition, Long> earlierEnds = new HashMap<>();
+  /** The last results, whose warnings stay while the source is unavailable. */
+  private List<Difference> compared = List.of();
+
+  private List<Difference> hidden = List.of();
+  private MirrorOptions probedOptions;
+  private long probedMs;
 
   MirrorReconciler(MirrorContext context, SourceClient client, MirrorHealth health) {
     this.context = context;
@@ -60,9 +70,10 @@ final class MirrorReconciler {
 
   void reconcile(MirrorSource source) {
     long nowMs = System.currentTimeMillis();
-    List<MirrorTopic> mirrors = source.topics(context.image());
-    TopicComparison comparison = new TopicComparison(source, context.image(), any -> true);
-    health.warnAbout(comparison.losses(nowMs - SKIP_WARNING_MS, nowMs));
+    Differences losses = new Differences();
+    TopicComparison comparison = new TopicComparison(source, context.image(), any -> true, losses);
+    comparison.addLosses(nowMs - SKIP_WARNING_MS, Set.of());
+    health.warnAbout(losses.list());
     if (source.policy().isPaused()) {
       health.add(
           Problem.Kind.MIRROR_WARNING,
@@ -82,14 +93,12 @@ final class MirrorReconciler {
                 .formatted(source.name()));
         return;
       }
-      health.warnAbout(comparison.withoutMirror(queries.topics()));
+
       if (source.options().acls()) {
         attempt("ACLs", () -> copyAcls(source, queries));
       }
       attempt("topics", () -> reconcileTopics(source, queries));
-      health.warnAbout(
-          new TopicComparison(source, context.image(), any -> true).withoutKey(queries));
-      attempt("end offsets", () -> compareEnds(source, mirrors, nowMs));
+      compare(source, queries, nowMs);
     } catch (KafkaException e) {
       if (nowMs - reachedMs >= MirrorHealth.OUTAGE_MS) {
         health.add(
@@ -99,12 +108,16 @@ final class MirrorReconciler {
                 .formatted(e.getMessage(), source.name()));
       }
     }
+    health.warnAbout(
+        Stream.concat(compared.stream(), hidden.stream())
+            .filter(each -> each.stops(false))
+            .toList());
   }
 
   /** Notes that another broker reconciles, so that a later outage is measured from now. */
   void skipRound() {
     reachedMs = System.currentTimeMillis();
-    earlierEnds.clear();
+    compared = List.of();
   }
 
   private void attempt(String subject, Runnable step) {
@@ -158,9 +171,11 @@ final class MirrorReconciler {
     List<SourceTopic> all = queries.topics();
 
     Predicate<String> isMissing = source.missingIn(image);
+    Predicate<String> isExcluded = source.options().exceptFilter();
     List<SourceTopic> followed =
         queries.withSettings(
             all.stream()
+                .filter(topic -> !isExcluded.test(topic.name()))
                 .filter(
                     topic ->
                         source
@@ -228,16 +243,16 @@ final class MirrorReconciler {
    */
   private List<SourceTopic> withVerifiedSettings(MirrorSource source, List<SourceTopic> changed) {
     Set<String> unverified =
-        names(
-            changed.stream()
-                .flatMap(topic -> source.topic(context.image(), topic.name()).stream())
-                .toList(),
-            mirror -> mirror.config().sourceTopicId().equals(Uuid.ZERO_UUID));
+        changed.stream()
+            .flatMap(topic -> source.topic(context.image(), topic.name()).stream())
+            .filter(mirror -> mirror.config().sourceTopicId().equals(Uuid.ZERO_UUID))
+            .map(MirrorTopic::name)
+            .collect(Collectors.toCollection(TreeSet::new));
     if (unverified.isEmpty()) {
       return changed;
     }
     unverified.retainAll(
-        survey(source).stream()
+        survey(source).partitions().stream()
             .filter(each -> each.state() != State.PENDING)
             .filter(each -> each.state() != State.FOLLOWING || each.sourceEnd() < each.copiedEnd())
             .map(Partition::topic)
@@ -251,10 +266,10 @@ final class MirrorReconciler {
         .toList();
   }
 
-  private List<Partition> survey(MirrorSource source) {
+  private MirrorReport survey(MirrorSource source) {
     MirrorQuery query =
         MirrorQuery.report(source.name(), MirrorQuery.ALL_TOPICS, MirrorQuery.BRIEF_TIMEOUT_MS);
-    return new MirrorSurvey(context, query).run(client).partitions();
+    return new MirrorSurvey(context, query).run(client);
   }
 
   private void send(MirrorSource source, List<SourceTopic> changed) {
@@ -275,35 +290,30 @@ final class MirrorReconciler {
     }
   }
 
-  private void compareEnds(MirrorSource source, List<MirrorTopic> mirrors, long nowMs) {
-    Set<String> caughtUp = names(mirrors, mirror -> mirror.needsCaughtUpMark(nowMs));
-    if (caughtUp.isEmpty() && source.promoted().isEmpty()) {
-      earlierEnds.clear();
-      return;
+  private void compare(MirrorSource source, SourceQueries queries, long nowMs) {
+    if (!source.options().equals(probedOptions) || nowMs - probedMs >= PROBE_INTERVAL_MS) {
+      Differences probed = new Differences();
+      attempt(
+          "permissions",
+          () ->
+              new SourceVisibility(source.options(), queries, probed)
+                  .compare(MirrorQuery.ALL_TOPICS, true));
+      hidden = probed.list();
+      probedOptions = source.options();
+      probedMs = nowMs;
     }
-    List<Partition> partitions = survey(source);
-    health.warnAbout(
-        TopicComparison.records(
-            partitions.stream().filter(each -> each.state() == State.PROMOTED).toList()));
-    for (Partition partition : partitions) {
-      Long target = earlierEnds.put(partition.name(), partition.sourceStableEnd());
-      if (partition.state() != State.FOLLOWING
-          || target == null
-          || target < 0
-          || partition.copiedEnd() < target) {
-        caughtUp.remove(partition.topic());
+    Differences found = new Differences();
+    TopicComparison topics = new TopicComparison(source, context.image(), any -> true, found);
+    topics.compareTopics(queries);
+    if (!source.promoted().isEmpty()) {
+      MirrorReport report = survey(source);
+      if (!report.sourceError().isEmpty()) {
+        return;
       }
+      report.partitions().stream()
+          .filter(each -> each.state() == State.PROMOTED && topics.includes(each.topic()))
+          .forEach(each -> topics.compareRecords(each, 0));
     }
-    if (!caughtUp.isEmpty()) {
-      List<String> batch = caughtUp.stream().limit(PARTITIONS_PER_COMMAND).toList();
-      context.commit(replyTo -> new MirrorCommands.MarkCaughtUp(batch, replyTo));
-    }
-  }
-
-  private static Set<String> names(List<MirrorTopic> mirrors, Predicate<MirrorTopic> condition) {
-    return mirrors.stream()
-        .filter(condition)
-        .map(MirrorTopic::name)
-        .collect(Collectors.toCollection(TreeSet::new));
+    compared = found.list();
   }
 }

@@ -14,6 +14,7 @@ import milena.kafka.api.TaggedJson;
 import milena.metadata.mirror.MirrorSource;
 import milena.mirror.api.MirrorMessages;
 import milena.mirror.api.MirrorQuery;
+import milena.mirror.core.Difference;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -59,17 +60,19 @@ public final class MirrorRequests {
       case REPORT ->
           on(surveyThreads, () -> new MirrorSurvey(context, query).run(source(query).client()));
       case MOVED_GROUPS -> on(surveyThreads, () -> groups(query).moved());
-      case GROUP -> on(offsetThreads, () -> groups(query).progress(query.subject()));
-      case OFFSETS -> on(offsetThreads, () -> groups(query).copyAll());
-      case COMPARISON ->
-          on(
-              offsetThreads,
-              () -> new SourceComparison(context, query, source(query).client()).run());
+      case GROUP -> on(offsetThreads, () -> comparison(query).ofGroup());
+      case OFFSETS ->
+          on(offsetThreads, () -> groups(query).copyAll().stream().map(Difference::text).toList());
+      case COMPARISON -> on(offsetThreads, () -> comparison(query).ofTopics());
       case RECORDS -> on(surveyThreads, () -> RecordComparison.atLeader(context, query));
       case LED_RECORDS ->
           on(
               leaderThreads,
               () -> RecordComparison.ifLeading(context, query, source(query).client()));
+      case LED_TOMBSTONES ->
+          on(
+              leaderThreads,
+              () -> RecordComparison.withAllTombstones(context, query, source(query).client()));
       case LED_PARTITIONS ->
           on(leaderThreads, () -> new LedMirrors(context, source(query)).describe(query));
       case ADOPTION ->
@@ -77,6 +80,10 @@ public final class MirrorRequests {
               leaderThreads,
               () -> new LedMirrors(context, source(query)).checkAdoption(query.subject()));
     };
+  }
+
+  private SourceComparison comparison(MirrorQuery query) {
+    return new SourceComparison(context, query, source(query).client());
   }
 
   private MirroredGroups groups(MirrorQuery query) {

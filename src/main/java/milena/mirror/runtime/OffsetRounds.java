@@ -3,7 +3,6 @@ package milena.mirror.runtime;
 import milena.common.Problem;
 import milena.metadata.ClusterImage;
 import milena.metadata.mirror.MirrorSource;
-import milena.mirror.core.Difference;
 import milena.mirror.core.MirrorHealth;
 import milena.mirror.runtime.source.SourceClient;
 
@@ -32,13 +31,8 @@ final class OffsetRounds {
       if (copies) {
         MirrorSource.find(image, source)
             .filter(found -> !found.policy().isPaused())
-            .map(found -> new MirroredGroups(context, found, client).copier().copyAll(any -> true))
-            .ifPresent(
-                differences ->
-                    health.warnAbout(
-                        differences.stream()
-                            .filter(each -> each.kind() == Difference.Kind.OFFSETS)
-                            .toList()));
+            .map(found -> new MirroredGroups(context, found, client).copyAll())
+            .ifPresent(health::warnAbout);
       }
       copiedMs = startMs;
     } catch (RuntimeException e) {

@@ -2,6 +2,7 @@ package milena.mirror.runtime;
 
 import static milena.mirror.runtime.source.MirrorResponses.await;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -67,32 +68,65 @@ final class RecordComparison {
         .toList();
   }
 
+  /** Names the led partitions of suspected topics that are found to lack no tombstones. */
+  static List<String> withAllTombstones(
+      MirrorContext context, MirrorQuery query, SourceClient client) {
+    ClusterImage image = context.image();
+    long deadlineMs = Time.SYSTEM.hiResClockMs() + query.sourceTimeoutMs();
+    SourceQueries shown = SourceQueries.open(client, STEP_MS);
+    List<String> complete = new ArrayList<>();
+    for (MirrorTopic mirror :
+        MirrorSource.require(image, query.source()).topics(image, query.subject())) {
+      for (PartitionHandle replica : context.led(mirror.topic()).toList()) {
+        if (mirror.config().mayLackTombstones()
+            && shown.shows(mirror.name())
+            && Time.SYSTEM.hiResClockMs() < deadlineMs) {
+          Logs logs = Logs.of(context, replica, client);
+          if (!logs.overlap.mayLackTombstones(logs.leader, logs.start, deadlineMs)) {
+            complete.add(replica.view().name().toString());
+          }
+        }
+      }
+    }
+    return complete;
+  }
+
+  /** The offsets of a partition that both clusters should have. */
+  private record Logs(SourceOverlap overlap, SourceLeader leader, long start, long end) {
+    static Logs of(MirrorContext context, PartitionHandle replica, SourceClient client) {
+      PartitionView view = replica.view();
+      long end = view.promotionOffset() < 0 ? view.highWatermark() : view.promotionOffset();
+      String topic = view.name().topic();
+      SourceQueries queries = new SourceQueries(client, await(client.metadata(List.of(topic))));
+      Long sourceStart =
+          await(
+                  queries.offsets(
+                      Set.of(topic),
+                      ListOffsetsRequest.EARLIEST_TIMESTAMP,
+                      IsolationLevel.READ_UNCOMMITTED,
+                      STEP_MS))
+              .get(view.name());
+      if (sourceStart == null) {
+        throw Errors.LEADER_NOT_AVAILABLE.exception();
+      }
+      long start = Math.max(sourceStart, view.log().logStartOffset());
+      return new Logs(
+          new SourceOverlap(client, replica, end, context.blocking()),
+          SourceLeader.allIn(queries.metadata()).get(view.name()),
+          start,
+          end);
+    }
+  }
+
   private static RecordProgress compare(
       MirrorContext context, PartitionHandle replica, long from, SourceClient client) {
     PartitionView view = replica.view();
-    long end = view.promotionOffset() < 0 ? view.highWatermark() : view.promotionOffset();
-    if (from >= end) {
-      return new RecordProgress(false, from, end);
-    }
-    String topic = view.name().topic();
-    SourceQueries queries = new SourceQueries(client, await(client.metadata(List.of(topic))));
-    Long sourceStart =
-        await(
-                queries.offsets(
-                    Set.of(topic),
-                    ListOffsetsRequest.EARLIEST_TIMESTAMP,
-                    IsolationLevel.READ_UNCOMMITTED,
-                    STEP_MS))
-            .get(view.name());
-    if (sourceStart == null) {
-      throw Errors.LEADER_NOT_AVAILABLE.exception();
-    }
-    SourceOverlap overlap = new SourceOverlap(client, replica, end, context.blocking());
-    SourceLeader leader = SourceLeader.allIn(queries.metadata()).get(view.name());
+    Logs logs = Logs.of(context, replica, client);
+    long end = logs.end;
     long deadlineMs = Time.SYSTEM.hiResClockMs() + STEP_MS;
-    long offset = Math.max(from, Math.max(sourceStart, view.log().logStartOffset()));
+    long offset = Math.max(from, logs.start);
     while (offset < end && Time.SYSTEM.hiResClockMs() < deadlineMs) {
-      OverlapCheck.Comparison result = await(overlap.compare(leader, offset, true));
+      OverlapCheck.Comparison result = await(logs.overlap.compare(logs.leader, offset, true));
       if (result.diverges()) {
         // As after the fetcher's own check. Otherwise neither health nor a promotion would know.
         var stop =

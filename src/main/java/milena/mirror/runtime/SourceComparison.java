@@ -1,67 +1,63 @@
 package milena.mirror.runtime;
 
-import static milena.mirror.runtime.source.MirrorResponses.await;
 
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import milena.common.Amounts;
-import milena.common.config.LogConfig;
-import milena.common.config.MirrorConfig;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import milena.broker.controller.MirrorCommands;
 import milena.metadata.ClusterImage;
 import milena.metadata.MirrorOptions;
-import milena.metadata.decision.MirrorDecisions;
-import milena.metadata.mirror.AclDifference;
+import milena.metadata.TopicImage;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;
 import milena.mirror.api.MirrorQuery;
 import milena.mirror.core.Difference;
 import milena.mirror.core.Difference.Kind;
+import milena.mirror.core.Difference.Verdict;
+import milena.mirror.core.Differences;
 import milena.mirror.core.MirrorReport;
+import milena.mirror.core.MirrorReport.Partition;
+import milena.mirror.core.MirrorReport.State;
+import milena.mirror.runtime.offsets.GroupDifferences;
+import milena.mirror.runtime.offsets.GroupProgress;
+import milena.mirror.runtime.offsets.OffsetCopier;
 import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
+import milena.mirror.runtime.source.SourceRecords;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
-import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
-import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
-import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
-import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
-import org.apache.kafka.common.requests.DescribeUserScramCredentialsResponse;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
 
 /**
- * Compares this cluster with a source, in everything that a migration must carry over. It blocks.
+ * Compares this cluster with a source, and gives each difference its verdict. Every step of a
+ * migration depends on this one comparison. It blocks.
  */
 final class SourceComparison {
-  /** Their defaults differ between clusters, and decide whether a record is accepted. */
-  private static final Set<String> COMPARED_DEFAULTS =
-      Set.of(
-          "message.timestamp.after.max.ms",
-          "message.timestamp.before.max.ms",
-          "min.insync.replicas");
+  /** How long a mirror may take to reach the source's ends, and to be compared with it. */
+  private static final int PART_TIMEOUT_MS = 5_000;
+
+  private static final long POLL_MS = 250;
 
   private final MirrorContext context;
   private final MirrorQuery query;
   private final SourceClient client;
   private final ClusterImage image;
   private final MirrorSource source;
-  private final Predicate<String> isRequested;
-  private final List<Difference> differences = new ArrayList<>();
+  private final MirroredGroups groups;
+  private final Differences found = new Differences();
+  private final Map<TopicPartition, Long> targetEnds = new HashMap<>();
+  private int groupCount;
 
   SourceComparison(MirrorContext context, MirrorQuery query, SourceClient client) {
     this.context = context;
@@ -69,250 +65,216 @@ final class SourceComparison {
     this.client = client;
     this.image = context.image();
     this.source = MirrorSource.require(image, query.source());
-    this.isRequested = MirrorOptions.filter(query.subject());
+    this.groups = new MirroredGroups(context, source, client);
   }
 
-  /** Returns the differences, the gravest first. */
-  List<Difference> run() {
-    TopicComparison topics = new TopicComparison(source, image, isRequested);
-    differences.addAll(topics.losses(0, System.currentTimeMillis()));
+  /** Compares the topics that match the query's subject, and their groups. */
+  List<Difference> ofTopics() {
+    TopicComparison topics =
+        new TopicComparison(source, image, MirrorOptions.filter(query.subject()), found);
+    List<MirrorTopic> mirrors = topics.mirrors();
+    Set<String> withAllTombstones = new HashSet<>();
     attempt(
         Kind.UNKNOWN,
+        mirrors.stream().allMatch(each -> each.config().isPromoted())
+            ? Verdict.ACCEPTABLE
+            : Verdict.BLOCKING,
         "the clusters",
         () -> {
           SourceQueries queries =
               SourceQueries.open(
                   client, Math.min(query.sourceTimeoutMs(), MirrorResponses.TIMEOUT_MS));
-          differences.addAll(topics.withoutMirror(queries.topics()));
-          differences.addAll(topics.withoutKey(queries));
           attempt(
               Kind.UNKNOWN,
+              Verdict.ACCEPTABLE,
               "groups",
-              () ->
-                  differences.addAll(
-                      new MirroredGroups(context, source, client).compare(isRequested)));
-          attempt(Kind.UNKNOWN, "topic settings", () -> compareSettings(queries));
-          compareSchemas(queries);
+              () -> groupCount = groups.compare(topics::includes, found));
+          topics.compareTopics(queries);
+          compareVisibility(queries, query.subject(), true);
+          var settings = new SettingsComparison(context, image, source, queries, found);
+          attempt(
+              Kind.UNKNOWN,
+              Verdict.ACCEPTABLE,
+              "topic settings",
+              () -> settings.compareSettings(topics));
+          settings.compareSchemas(topics);
           if (query.showsLosses()) {
-            attempt(Kind.ACCESS, "ACLs", () -> compareAcls(queries));
-            attempt(Kind.ACCESS, "users", this::compareUsers);
-            attempt(Kind.ACCESS, "quotas", this::compareQuotas);
+            attempt(Kind.ACCESS, Verdict.NOTE, "ACLs", settings::compareAcls);
+            attempt(Kind.ACCESS, Verdict.NOTE, "users", settings::compareUsers);
+            attempt(Kind.ACCESS, Verdict.NOTE, "quotas", settings::compareQuotas);
           }
-          // The end offsets come last, so that a producer has no time to write unnoticed.
-          MirrorQuery ends =
-              MirrorQuery.report(source.name(), query.subject(), query.sourceTimeoutMs());
-          MirrorReport report = new MirrorSurvey(context, ends.withLosses()).run(client);
-          if (!report.sourceError().isEmpty()) {
-            throw new KafkaException(report.sourceError());
+          // The end offsets come late, so that a producer has little time to write unnoticed.
+          List<Partition> partitions = awaitEnds(topics);
+          compareRecords(queries, topics, partitions);
+          if (partitions.isEmpty() && mirrors.isEmpty()) {
+            found.add(
+                Kind.TOPIC,
+                "",
+                "no topic was compared. Check --topics, and the permissions of the mirror's user.");
+          } else if (!found.isBlocking()) {
+            withAllTombstones.addAll(clearTombstoneWarnings(topics));
           }
-          differences.addAll(TopicComparison.records(report.partitions()));
-          differences.addAll(
-              Kind.SKIPPED_OFFSETS.of(
-                  report.partitions().stream()
-                      .filter(MirrorReport.Partition::startsLate)
-                      .map(
-                          each ->
-                              "%s (offsets %d-%d)"
-                                  .formatted(
-                                      each.name(), each.sourceStart(), each.deletedEnd() - 1))
-                      .toList(),
-                  "the source has early records that were deleted here: %s. If they are needed, save them with 'milena consume', or run 'milena mirror recopy' before the promotion."));
         });
-    differences.sort(Comparator.comparing(Difference::kind));
-    return differences;
+    topics.addLosses(0, withAllTombstones);
+    return found.list();
   }
 
-  private void attempt(Kind ofFailure, String subject, Runnable part) {
+  /** Compares the group that is the query's subject, and the topics in which it has committed. */
+  GroupProgress ofGroup() {
+    String group = query.subject();
+    if (Utils.utf8Length(group) > Short.MAX_VALUE || !source.options().groupFilter().test(group)) {
+      throw Errors.INVALID_GROUP_ID.exception(
+          "The offsets of this group are not copied. Repeat 'milena mirror start' with --groups that match it.");
+    }
+    OffsetCopier copier = groups.copier(new GroupDifferences(found, any -> true, true));
+    Map<String, String> configs = new HashMap<>();
+    attempt(
+        Kind.UNKNOWN,
+        Verdict.BLOCKING,
+        "the group",
+        () -> {
+          copier.copyGroup(group);
+          if (found.isBlocking()) {
+            return;
+          }
+          groupCount = 1;
+          configs.putAll(groups.overridesAtSource(Stream.of(group)).getOrDefault(group, Map.of()));
+          SourceQueries queries = SourceQueries.open(client, MirrorResponses.TIMEOUT_MS);
+          TopicComparison topics =
+              new TopicComparison(source, image, copier.topics()::contains, found);
+          topics.compareTopics(queries);
+          compareVisibility(queries, MirrorQuery.ALL_TOPICS, false);
+          compareRecords(
+              queries, topics, survey(topics, MirrorQuery.ALL_TOPICS, MirrorResponses.TIMEOUT_MS));
+        });
+    return new GroupProgress(copier.hasOffsets(), configs, found.list());
+  }
+
+  private void attempt(Kind kind, Verdict ofFailure, String subject, Runnable part) {
     try {
       part.run();
     } catch (KafkaException e) {
       boolean hasNone =
           e instanceof SecurityDisabledException || e instanceof UnsupportedVersionException;
-      if (ofFailure == Kind.UNKNOWN || !hasNone) {
-        differences.add(
-            new Difference(
-                ofFailure, "cannot compare %s: %s.".formatted(subject, SourceClient.reason(e))));
+      if (kind == Kind.UNKNOWN || !hasNone) {
+        found.add(
+            kind,
+            ofFailure,
+            SourceClient.reason(e).replaceFirst("\\.$", ""),
+            "cannot compare " + subject + ": %s.");
       }
     }
   }
 
-  private void compareSettings(SourceQueries queries) {
-    List<String> names =
-        queries.topics().stream()
-            .map(SourceTopic::name)
-            .filter(isRequested)
-            .filter(name -> source.topic(image, name).isPresent())
+  private void compareVisibility(SourceQueries queries, String topics, boolean withGroups) {
+    attempt(
+        Kind.UNKNOWN,
+        Verdict.ACCEPTABLE,
+        "permissions",
+        () -> new SourceVisibility(source.options(), queries, found).compare(topics, withGroups));
+  }
+
+  private List<Partition> survey(TopicComparison topics, String pattern, int timeoutMs) {
+    MirrorQuery ends = MirrorQuery.report(source.name(), pattern, timeoutMs).withLosses();
+    MirrorReport report = new MirrorSurvey(context, ends).run(client);
+    if (!report.sourceError().isEmpty()) {
+      throw new KafkaException(report.sourceError());
+    }
+    return report.partitions().stream().filter(each -> topics.includes(each.topic())).toList();
+  }
+
+  /** A busy mirror is never at the source's current end, so it must reach the first one seen. */
+  private List<Partition> awaitEnds(TopicComparison topics) {
+    long deadlineMs = Time.SYSTEM.hiResClockMs() + partTimeoutMs();
+    while (true) {
+      List<Partition> partitions = survey(topics, query.subject(), query.sourceTimeoutMs());
+      partitions.stream()
+          .filter(each -> each.sourceEnd() >= 0)
+          .forEach(each -> targetEnds.putIfAbsent(each.name(), each.sourceEnd()));
+      if (partitions.stream()
+              .noneMatch(each -> topics.isBehind(each, targetEnds.getOrDefault(each.name(), 0L)))
+          || Time.SYSTEM.hiResClockMs() >= deadlineMs) {
+        return partitions;
+      }
+      Time.SYSTEM.sleep(POLL_MS);
+    }
+  }
+
+  private int partTimeoutMs() {
+    return Math.min(query.sourceTimeoutMs(), PART_TIMEOUT_MS);
+  }
+
+  private void compareRecords(
+      SourceQueries queries, TopicComparison topics, List<Partition> partitions) {
+    boolean hasLateRecords = false;
+    for (Partition each : partitions) {
+      long targetEnd = targetEnds.getOrDefault(each.name(), 0L);
+      if (each.state() == State.PROMOTED && each.missing() > 0 && each.reason().isEmpty()) {
+        // Markers and aborted records are no loss. One real loss settles the verdict.
+        hasLateRecords =
+            hasLateRecords
+                || SourceRecords.mayExist(client, each.name(), each.copiedEnd(), each.sourceEnd());
+        if (!hasLateRecords) {
+          continue;
+        }
+      }
+      // A group that has moved waits for records that are still being copied.
+      if (query.type() != MirrorQuery.Type.GROUP || !topics.isBehind(each, targetEnd)) {
+        topics.compareRecords(each, targetEnd);
+      }
+      if (each.startsLate()) {
+        found.add(
+            Kind.SKIPPED_OFFSETS,
+            "%s (offsets %d-%d)".formatted(each.name(), each.sourceStart(), each.deletedEnd() - 1),
+            "the source has early records that were deleted here: %s. If they are needed, save them with 'milena consume'.");
+      }
+    }
+    found.add(
+        Kind.ACCESS,
+        "topics: %d of the %d that the source shows; partitions: %d; groups: %d"
+            .formatted(
+                partitions.stream().map(Partition::topic).distinct().count(),
+                queries.topics().stream()
+                    .map(SourceTopic::name)
+                    .filter(MirrorOptions.topicFilter(MirrorQuery.ALL_TOPICS))
+                    .count(),
+                partitions.size(),
+                groupCount),
+        "compared %s.");
+  }
+
+  /** Compares the records of the topics that may lack tombstones, and returns those that don't. */
+  private List<String> clearTombstoneWarnings(TopicComparison topics) {
+    List<TopicImage> suspects =
+        topics.mirrors().stream()
+            .filter(each -> each.config().mayLackTombstones())
+            .map(MirrorTopic::topic)
             .toList();
-    var own = DescribedConfigs.here(context).of(ConfigResource.Type.TOPIC, names, null);
-    Map<String, List<String>> byText = new TreeMap<>();
-    var atSource = DescribedConfigs.atSource(client).of(ConfigResource.Type.TOPIC, names, null);
-    compareRetention(names, own, atSource);
-    differences.addAll(
-        Kind.SETTING.of(
-            names.stream()
-                .filter(topic -> atSource.getOrDefault(topic, Map.of()).isEmpty())
-                .toList(),
-            "the source does not reveal the settings of %s, so they are not compared."));
-    atSource.forEach(
-        (topic, settings) ->
-            settings.forEach(
-                (key, value) -> {
-                  String here =
-                      Optional.ofNullable(own.getOrDefault(topic, Map.of()).get(key))
-                          .map(DescribedConfigs.Value::text)
-                          .orElse("");
-                  boolean matters =
-                      value.isOverride()
-                          || COMPARED_DEFAULTS.contains(key)
-                          || MirrorConfig.COPIED_SETTINGS.contains(key)
-                          || key.equals(LogConfig.ENCRYPTION_KEY);
-
-                  if (matters && !here.equals(value.text())) {
-                    byText
-                        .computeIfAbsent(
-                            "%s is '%s' at the source, but '%s' here"
-                                .formatted(key, value.text(), here),
-                            any -> new ArrayList<>())
-                        .add(topic);
-                  }
-                }));
-
-    for (String topic : names) {
-      int theirs =
-          queries.metadata().data().topics().find(topic).partitions().get(0).replicaNodes().size();
-      int ours = image.topic(topic).partition(0).replicas().size();
-      if (ours < theirs) {
-        byText
-            .computeIfAbsent(
-                "the replication factor is %d at the source, but %d here".formatted(theirs, ours),
-                any -> new ArrayList<>())
-            .add(topic);
-      }
+    MirrorQuery ofLeader =
+        new MirrorQuery(
+            MirrorQuery.Type.LED_TOMBSTONES,
+            source.name(),
+            query.subject(),
+            partTimeoutMs(),
+            false);
+    Set<String> cleared =
+        context.askLeaders(suspects.stream(), ofLeader, String[].class).stream()
+            .flatMap(Arrays::stream)
+            .collect(Collectors.toSet());
+    List<String> complete =
+        suspects.stream()
+            .filter(
+                topic ->
+                    IntStream.range(0, topic.partitions().size())
+                        .allMatch(index -> cleared.contains(topic.name() + "-" + index)))
+            .map(TopicImage::name)
+            .toList();
+    if (!complete.isEmpty()) {
+      context.commit(
+          replyTo ->
+              new MirrorCommands.NoteLosses(
+                  source.name(), List.of(), List.of(), complete, replyTo));
     }
-    byText.forEach(
-        (text, topics) ->
-            differences.add(
-                new Difference(Kind.SETTING, text + ", in " + Amounts.firstOf(topics) + ".")));
-  }
-
-  /** A source that doesn't reveal its settings may keep everything. */
-  private void compareRetention(
-      List<String> names,
-      Map<String, Map<String, DescribedConfigs.Value>> own,
-      Map<String, Map<String, DescribedConfigs.Value>> atSource) {
-    List<String> mirrors = new ArrayList<>();
-    List<String> promoted = new ArrayList<>();
-    for (String topic : names) {
-      if (own.getOrDefault(topic, Map.of()).isEmpty()) {
-        throw new KafkaException("this cluster does not describe " + topic);
-      }
-      boolean keepsLess =
-          MirrorDecisions.KEEP_EVERYTHING.entrySet().stream()
-              .anyMatch(
-                  unlimited ->
-                      MirrorTopic.keepsLess(
-                          unlimited.getKey(),
-                          textOf(own, topic, unlimited),
-                          textOf(atSource, topic, unlimited)));
-      if (keepsLess) {
-        (source.topic(image, topic).orElseThrow().config().isPromoted() ? promoted : mirrors)
-            .add(topic);
-      }
-    }
-    differences.addAll(
-        Kind.RETENTION.of(
-            mirrors,
-            "after a promotion, the settings of %s would delete records that the source may keep. 'milena mirror describe' says why they are not copied; 'milena mirror recopy' starts with the source's."));
-    differences.addAll(
-        Kind.PROMOTED_RETENTION.of(
-            promoted,
-            "the retention or cleanup policy of %s deletes records that the source may keep. Unless that is intended, change it now."));
-  }
-
-  private static String textOf(
-      Map<String, Map<String, DescribedConfigs.Value>> configs,
-      String topic,
-      Map.Entry<String, String> fallback) {
-    DescribedConfigs.Value value = configs.getOrDefault(topic, Map.of()).get(fallback.getKey());
-    return value == null ? fallback.getValue() : value.text();
-  }
-
-  /** A selected topic of schemas is compared like any other. */
-  private void compareSchemas(SourceQueries queries) {
-    differences.addAll(
-        Kind.SCHEMAS.of(
-            queries.topics().stream()
-                .map(SourceTopic::name)
-                .filter(LogConfig.SCHEMAS_TOPIC::equals)
-                .filter(source.options().topicFilter().negate())
-                .toList(),
-            "the source has the schemas of a registry in %s, which is not selected. Records may be unreadable without them."));
-  }
-
-  private void compareAcls(SourceQueries queries) {
-    differences.addAll(
-        Kind.ACCESS.of(
-            AclDifference.of(image, queries.acls()).added(),
-            "ACLs exist only at the source: %s. --acls copies them."));
-  }
-
-  private void compareUsers() {
-    // Kafka never responds if it rejects a request with null for all users.
-    DescribeUserScramCredentialsRequestData all =
-        new DescribeUserScramCredentialsRequestData().setUsers(List.of());
-    Set<String> users =
-        usersIn(
-            await(
-                    client.<DescribeUserScramCredentialsResponse>sendToAny(
-                        new DescribeUserScramCredentialsRequest.Builder(all)))
-                .data());
-    users.removeAll(
-        usersIn(
-            (DescribeUserScramCredentialsResponseData)
-                await(context.brokers().call(context.nodeId(), all, (short) 0))));
-    differences.addAll(
-        Kind.ACCESS.of(
-            users, "users exist only at the source: %s. Their passwords can't be copied."));
-  }
-
-  private static Set<String> usersIn(DescribeUserScramCredentialsResponseData response) {
-    Errors.forCode(response.errorCode()).maybeThrow();
-    return response.results().stream()
-        .map(each -> each.user())
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  private void compareQuotas() {
-    Set<String> quotas =
-        quotasIn(
-            await(
-                    client.<DescribeClientQuotasResponse>sendToAny(
-                        new DescribeClientQuotasRequest.Builder(ClientQuotaFilter.all())))
-                .data());
-    quotas.removeAll(
-        quotasIn(
-            (DescribeClientQuotasResponseData)
-                await(
-                    context
-                        .brokers()
-                        .call(
-                            context.nodeId(), new DescribeClientQuotasRequestData(), (short) 1))));
-    differences.addAll(Kind.ACCESS.of(quotas, "quotas exist only at the source: %s."));
-  }
-
-  private static Set<String> quotasIn(DescribeClientQuotasResponseData response) {
-    Errors.forCode(response.errorCode()).maybeThrow();
-    Set<String> quotas = new TreeSet<>();
-    for (var entry : response.entries()) {
-      String entity =
-          entry.entity().stream()
-              .map(
-                  part ->
-                      part.entityType() + "=" + Objects.toString(part.entityName(), "<default>"))
-              .sorted()
-              .collect(Collectors.joining(" "));
-      entry.values().forEach(value -> quotas.add(value.key() + " of " + entity));
-    }
-    return quotas;
+    return complete;
   }
 }

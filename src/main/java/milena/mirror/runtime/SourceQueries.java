@@ -91,6 +91,10 @@ record SourceQueries(SourceClient client, MetadataResponse metadata) {
     return complete;
   }
 
+  boolean shows(String topic) {
+    return metadata.data().topics().find(topic) != null;
+  }
+
   boolean isEncrypted(String topic) {
     return TaggedField.ENCRYPTED_TOPIC.isIn(metadata.data().topics().find(topic));
   }

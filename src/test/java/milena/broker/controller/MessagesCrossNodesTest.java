@@ -153,7 +153,11 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             "old", List.of(), Set.of(new Uuid(1, 2)), 3, ref(MirrorCommands.MirrorsChanged.class)),
         new MirrorCommands.PauseSource("old", true, ref(MirrorCommands.MirrorsChanged.class)),
         new MirrorCommands.NoteLosses(
-            "old", List.of("a"), List.of("b"), ref(MirrorCommands.MirrorsChanged.class)),
+            "old",
+            List.of("a"),
+            List.of("b"),
+            List.of("c"),
+            ref(MirrorCommands.MirrorsChanged.class)),
         new MirrorCommands.EndSource("old", ref(MirrorCommands.MirrorsChanged.class)),
         new MirrorCommands.ReconcileMirrors(
             "old",

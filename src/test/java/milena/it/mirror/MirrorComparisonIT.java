@@ -148,7 +148,7 @@ public class MirrorComparisonIT extends JUnitSuite {
     for (String group : List.of("undrilled-fast", "undrilled-slow", "undrilled-share")) {
       assertFails(
           1,
-          "records from the promotion offset 100 on",
+          "past the promotion offset of undrilled-0 (offsets 100-499)",
           to.mirror("wait", "undrilled", "--group", group, "--timeout", "2s"));
     }
 
@@ -164,9 +164,9 @@ public class MirrorComparisonIT extends JUnitSuite {
     var twoPartitions = Map.of("undrilled", NewPartitions.increaseTo(2));
     from.admin().createPartitions(twoPartitions).all().get();
     from.produce(new TopicPartition("undrilled", 1), 0, 30);
-    assertFails(1, "undrilled-1: the topic was promoted without", to.mirror(wait));
+    assertFails(1, "undrilled-1: pending: the topic was promoted without", to.mirror(wait));
     to.admin().createPartitions(twoPartitions).all().get();
-    assertFails(1, "undrilled-1: the source's records from", to.mirror(wait));
+    assertFails(1, "past the promotion offset of undrilled-1", to.mirror(wait));
     to.mirror("end", "undrilled", "--yes").succeeded();
   }
 
@@ -197,7 +197,8 @@ public class MirrorComparisonIT extends JUnitSuite {
     // A later source of that name is not held up by a topic that it doesn't select.
     from.produce(at, 100, 101);
     to.mirror("start", "both", "--topics", "nothing").succeeded();
-    to.mirror("end", "both").succeeded();
+    assertFails(1, "complete: no topic was compared", to.mirror("end", "both"));
+    assertFalse(to.mirror("end", "both", "--yes").succeeded().contains("both-0"));
   }
 
   @Test
@@ -284,6 +285,63 @@ public class MirrorComparisonIT extends JUnitSuite {
     to.mirror("resume", "late").succeeded();
     awaitDifference("late", "deletions may be missing in late:");
     awaitDifference("late", "deleted records of late-plain before they were copied");
+    assertEquals("its records confirm it", 1, to.mirror("verify", "late").exitCode());
+  }
+
+  @Test
+  public void aLateCopyOfCompactedRecordsIsComparedAndCleared() throws Exception {
+    TopicPartition at =
+        mirrored(
+            "dense",
+            Map.of(
+                "cleanup.policy",
+                "compact",
+                "delete.retention.ms",
+                "1",
+                "segment.ms",
+                "100",
+                "min.cleanable.dirty.ratio",
+                "0.01"));
+    to.mirror("pause", "dense").succeeded();
+    to.awaitDescribed("dense", "paused. Run");
+    try (var producer = from.producer()) {
+      Await.until(
+          "a value that was not copied is replaced",
+          () -> {
+            producer.send(new ProducerRecord<>("dense", "7", "new")).get();
+            return from.records(at).stream().noneMatch(record -> record.startsWith("100 "));
+          });
+    }
+    to.mirror("resume", "dense").succeeded();
+    to.awaitDescribed("dense", "deletions may be missing");
+
+    to.mirror("verify", "dense").succeeded();
+
+    Await.until(
+        "the warning clears", () -> !to.mirror("describe", "dense").output().contains("deletions"));
+    remove("dense");
+  }
+
+  @Test
+  public void exceptSetsAnExistingMirrorApart() throws Exception {
+    TopicPartition kept = from.createTopic("apart-kept", 1, Map.of());
+    TopicPartition at = mirrored("apart", Map.of());
+    CLUSTERS.startMirror("apart", from, to, "--except", "apart");
+    to.awaitDescribed("apart", "excluded by --except");
+    from.produce(at, 100, 101);
+    from.commit("apart", at, 101);
+    from.produce(kept, 0, 1);
+
+    to.mirror("wait", "apart", "--group", "apart").succeeded();
+    to.mirror("verify", "apart").printed("because of --except: apart.", "compared topics: 1 of");
+    remove("apart");
+    assertEquals(100, to.end(at));
+  }
+
+  /** A cluster has at most 16 sources. */
+  private static void remove(String source) {
+    to.mirror("promote", source, "--all", "--force").succeeded();
+    to.mirror("end", source, "--yes").succeeded();
   }
 
   @Test
@@ -534,7 +592,7 @@ public class MirrorComparisonIT extends JUnitSuite {
 
     to.awaitDescribed("forked", "stopped");
     assertFails(1, "different records", to.mirror("promote", "forked", "--all", "--timeout", "8s"));
-    to.mirror("promote", "forked", "--all", "--force").succeeded();
+    to.mirror("promote", "forked", "--all", "--yes").printed("has stopped");
     from.commit("forker", at, 2);
     assertFails(
         1, "has stopped", to.mirror("wait", "forked", "--group", "forker", "--timeout", "1s"));

@@ -280,8 +280,14 @@ public class MirrorSecurityIT extends JUnitSuite {
     AclBinding describe = acl("ann", AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, "audit");
     allow(source, describe);
     allow(source, acl("ann", AclOperation.READ, ResourceType.TOPIC, "audit"));
+    allow(source, acl("carl", AclOperation.CREATE, ResourceType.CLUSTER, "kafka-cluster"));
+    clusters.defineSource("cluster", settings(source, "root"));
+    run(destination, "root", "mirror start cluster --topics none").succeeded();
+    awaitOutput("mirror verify cluster", "ACLs that --acls does not copy exist only at the source");
     clusters.defineSource("audit", settings(source, "ann"));
     run(destination, "root", "mirror start audit --topics audit").succeeded();
+    awaitOutput("cluster health", "'audit': the source may hide selected groups");
+    run(destination, "root", "mirror start audit --topics audit --groups=").succeeded();
     awaitOutput("mirror verify audit", "has all selected records");
 
     revoke(describe);
@@ -298,7 +304,7 @@ public class MirrorSecurityIT extends JUnitSuite {
     run(source, "root", "topics create cards --config milena.encryption.key=cards").succeeded();
     allow(source, acl("ann", AclOperation.READ, ResourceType.TOPIC, "cards"));
     clusters.defineSource("cards", settings(source, "ann"));
-    run(destination, "root", "mirror start cards --topics cards").succeeded();
+    run(destination, "root", "mirror start cards --topics cards --groups=").succeeded();
 
     awaitOutput("mirror describe cards", "encrypted at the source");
     assertFalse(run(destination, "root", "topics list").succeeded().contains("cards"));

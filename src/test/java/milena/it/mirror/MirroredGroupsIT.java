@@ -73,10 +73,14 @@ public class MirroredGroupsIT extends JUnitSuite {
     from.commit("ahead", at, 500);
     CLUSTERS.startMirror("lost", from, to);
     Await.until("the offset is copied", () -> to.committed("ahead", at) == 300);
-    assertEquals(1, to.mirror("wait", "lost", "--group", "ahead", "--timeout", "1s").exitCode());
+    to.mirror("wait", "lost", "--group", "ahead")
+        .printed("committed 500, but the copy ends at 300");
 
     source.stopNode(1);
+    MirrorCommandsIT.assertFails(
+        1, "--force", to.mirror("promote", "lost", "--all", "--yes", "--timeout", "1s"));
     to.mirror("promote", "lost", "--all", "--force").succeeded();
+    MirrorCommandsIT.assertFails(1, "cannot compare the clusters", to.mirror("end", "lost"));
     to.produce(at, 1000, 1010);
     source.startNode(1);
     from.produce(at, 300, 500);
@@ -85,7 +89,7 @@ public class MirroredGroupsIT extends JUnitSuite {
         () ->
             to.mirror("wait", "lost", "--group", "ahead", "--timeout", "2s")
                 .errors()
-                .contains("records from the promotion offset 300 on"));
+                .contains("past the promotion offset of lost-0 (offsets 300-499)"));
 
     assertEquals(300, to.committed("ahead", at));
     try (var member = to.consumer("group.id", "ahead")) {

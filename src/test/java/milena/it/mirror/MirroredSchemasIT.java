@@ -33,6 +33,8 @@ public class MirroredSchemasIT extends JUnitSuite {
     side.awaitEnd(SCHEMAS, 1);
     registry.assertHas(1, "A");
     assertEquals(42205, errorOfNewSchema(registry));
+    side.mirror("promote", "old", "--all", "--force", "--dry-run")
+        .printed("milena.schema.owned=true");
 
     ToolProcess.milena(
             "",

@@ -185,8 +185,7 @@ public class MirrorDecisionsTest extends JUnitSuite {
     mirror("a", 2_500, DAY);
     mirror("b", 2_500, DAY);
     ClusterImage before = image;
-    List<MetadataEvent> events =
-        MirrorDecisions.promote(image, "old", Optional.empty(), nowMs).events();
+    List<MetadataEvent> events = MirrorDecisions.promote(image, "old", Optional.empty()).events();
     for (int committed : List.of(2, 1_000, 2_503, events.size() - 1)) {
       image = before.applyAll(events.subList(0, committed));
       assertEquals(Errors.POLICY_VIOLATION, commit(SourceDecisions.end(image, "old")));
@@ -197,8 +196,7 @@ public class MirrorDecisionsTest extends JUnitSuite {
         assertEquals(Set.of(FIRST_EPOCH + 1), Set.copyOf(epochs(name)));
       }
     }
-    assertEquals(
-        List.of(), MirrorDecisions.promote(image, "old", Optional.empty(), nowMs).events());
+    assertEquals(List.of(), MirrorDecisions.promote(image, "old", Optional.empty()).events());
   }
 
   @Test
@@ -275,19 +273,13 @@ public class MirrorDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aCompactedMirrorThatWasBehindForTooLongKeepsItsWarning() {
-    mirror("t", 1, DAY);
-    nowMs += 100 * HOUR_MS;
-    reconcile(ofSource("t", 1, COMPACTED));
-    nowMs += HOUR_MS;
-    assertTrue(topic("t").needsCaughtUpMark(nowMs));
-    commit(MirrorDecisions.markCaughtUp(image, List.of("t"), nowMs));
-    nowMs += 2 * HOUR_MS;
-    assertFalse(topic("t").mayLackTombstones(nowMs));
-    assertTrue(topic("t").mayLackTombstones(++nowMs));
-    commit(MirrorDecisions.markCaughtUp(image, List.of("t"), nowMs));
+  public void aWarningAboutTombstonesStaysUntilAComparisonClearsIt() {
+    mirror("t", 1, COMPACTED);
+    commit(MirrorDecisions.noteLosses(image, "old", List.of(), List.of("t"), List.of(), nowMs));
     promote("t");
-    assertTrue(topic("t").mayLackTombstones(nowMs));
+    assertTrue(topic("t").config().mayLackTombstones());
+    commit(MirrorDecisions.noteLosses(image, "old", List.of(), List.of(), List.of("t"), nowMs));
+    assertFalse(topic("t").config().mayLackTombstones());
   }
 
   @Test
@@ -359,7 +351,7 @@ public class MirrorDecisionsTest extends JUnitSuite {
   }
 
   private Errors promote(String pattern) {
-    return commit(MirrorDecisions.promote(image, "old", Optional.ofNullable(pattern), nowMs));
+    return commit(MirrorDecisions.promote(image, "old", Optional.ofNullable(pattern)));
   }
 
   private Errors grow(String name, int count) {

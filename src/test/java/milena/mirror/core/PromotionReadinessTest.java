@@ -3,8 +3,8 @@ package milena.mirror.core;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNotEquals;
 
-import java.util.EnumSet;
 import java.util.List;
+import java.util.stream.Collectors;
 import milena.mirror.core.MirrorReport.State;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.Test;
@@ -16,9 +16,9 @@ public class PromotionReadinessTest extends JUnitSuite {
   @Test
   public void theSourceMustBeIdleForFiveSeconds() {
     assertEquals(
-        "t-0: the source has not been idle for 5 s yet", check(0, State.FOLLOWING, 10, 10, 10));
+        "t-0: the source has not been idle for 5 s yet.", check(0, State.FOLLOWING, 10, 10, 10));
     assertEquals(
-        "t-0: producers still write to the source", check(5_000, State.FOLLOWING, 11, 11, 11));
+        "t-0: producers still write to the source.", check(5_000, State.FOLLOWING, 11, 11, 11));
     assertNotEquals("", check(9_999, State.FOLLOWING, 11, 11, 11));
     assertEquals("", check(10_000, State.FOLLOWING, 11, 11, 11));
   }
@@ -27,12 +27,11 @@ public class PromotionReadinessTest extends JUnitSuite {
   public void anIdleSourceIsNotEnough() {
     check(0, State.FOLLOWING, 10, 10, 10);
     assertEquals(
-        "t-0: a transaction is open at the source", check(5_000, State.FOLLOWING, 8, 10, 8));
+        "t-0: a transaction is open at the source.", check(5_000, State.FOLLOWING, 8, 10, 8));
     assertNotEquals("", check(5_000, State.FOLLOWING, 9, 10, 10));
     assertNotEquals("", check(5_000, State.FOLLOWING, 11, 10, 10));
     assertNotEquals("", check(5_000, State.FOLLOWING, 10, 10, -1));
-    EnumSet.range(State.STOPPED, State.CHECKING)
-        .forEach(state -> assertNotEquals("", check(5_000, state, 10, 10, 10)));
+    assertNotEquals("", check(5_000, State.CHECKING, 10, 10, 10));
   }
 
   @Test
@@ -54,8 +53,9 @@ public class PromotionReadinessTest extends JUnitSuite {
   }
 
   private String check(long nowMs, State state, long copiedEnd, long sourceEnd, long stableEnd) {
-    return String.join(
-        "; ", readiness.obstacles(report(state, copiedEnd, sourceEnd, stableEnd), nowMs));
+    return readiness.obstacles(report(state, copiedEnd, sourceEnd, stableEnd), nowMs).stream()
+        .map(Difference::text)
+        .collect(Collectors.joining());
   }
 
   private static MirrorReport report(State state, long copiedEnd, long sourceEnd, long stableEnd) {

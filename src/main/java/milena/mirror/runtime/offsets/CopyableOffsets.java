@@ -1,10 +1,7 @@
 package milena.mirror.runtime.offsets;
 
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,24 +13,20 @@ import milena.client.BrokerClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
+import milena.mirror.core.Difference.Kind;
 import milena.mirror.core.MirrorReport;
-import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
 import milena.mirror.runtime.source.SourceRecords;
 import org.apache.kafka.common.TopicPartition;
 
 /** Decides, for one round, which of a source's offsets are valid in its mirrors. It blocks. */
 final class CopyableOffsets {
-  private static final String UNVERIFIED =
-      "the source is not known to have the mirror's records; see 'milena mirror describe'";
-  private static final String ADOPT =
-      "; run 'milena mirror adopt', or after a failover start the group without those records";
-
   private final MirrorSource source;
   private final SourceClient client;
   private final BrokerClient brokers;
   private final Supplier<MirrorReport> survey;
   private final CopyFailures failures;
+  private final GroupDifferences found;
   private final Predicate<String> isMissingTopic;
   private final Map<String, MirrorTopic> topics = new HashMap<>();
   private final Set<String> offered = new TreeSet<>();
@@ -47,7 +40,9 @@ final class CopyableOffsets {
       BrokerClient brokers,
       ClusterImage image,
       Supplier<MirrorReport> survey,
-      CopyFailures failures) {
+      CopyFailures failures,
+      GroupDifferences found) {
+    this.found = found;
     this.source = source;
     this.client = client;
     this.brokers = brokers;
@@ -55,6 +50,7 @@ final class CopyableOffsets {
     this.failures = failures;
     this.isMissingTopic = source.missingIn(image);
     source.topics(image).forEach(topic -> topics.put(topic.name(), topic));
+    topics.keySet().removeIf(source.options().exceptFilter());
   }
 
   /** The source's mirrors, promoted or not, by name. */
@@ -72,95 +68,70 @@ final class CopyableOffsets {
     return new CopiedEnds(brokers, mirrors, failures);
   }
 
-  /** Adds to {@code pending} why the commit can't be stored yet, or only in part. */
-  OptionalLong offsetToStore(
-      TopicPartition at, long commit, CopiedEnds ends, Map<TopicPartition, String> pending) {
-    MirrorTopic topic = topics.get(at.topic());
-    if (topic == null) {
-      if (source.options().topicFilter().test(at.topic())) {
-        pending.put(
-            at,
-            isMissingTopic.test(at.topic())
-                ? "the topic is not mirrored yet"
-                : "the topic has no mirror; see 'milena mirror verify'");
-      }
-      return OptionalLong.empty();
-    }
-    offered.add(at.topic());
-    boolean hasStopped = topic.config().stopped().containsKey(at.partition());
-    if (hasStopped || topic.topic().partition(at.partition()) == null) {
-      if (hasStopped || !topic.config().isPromoted()) {
-        pending.put(
-            at,
-            hasStopped
-                ? "the mirror has stopped, so its offsets are not copied"
-                : "the partition is not mirrored yet");
-      }
-      return OptionalLong.empty();
-    }
-    if (!isVerified(at)) {
-      pending.put(at, UNVERIFIED);
-      return OptionalLong.empty();
-    }
+  /** The selected topics in which offsets were offered to {@link #offsetToStore}. */
+  Set<String> offered() {
+    return offered;
+  }
 
+  /** Limits a commit to the copied records. The comparison of topics explains a lasting lack. */
+  OptionalLong offsetToStore(String group, TopicPartition at, long commit, CopiedEnds ends) {
+    MirrorTopic topic = topics.get(at.topic());
+    if (topic != null || source.options().topicFilter().test(at.topic())) {
+      offered.add(at.topic());
+    }
+    if (topic == null || topic.topic().partition(at.partition()) == null) {
+      if (topic == null ? isMissingTopic.test(at.topic()) : !topic.config().isPromoted()) {
+        found.pending(group, at, "the partition is not mirrored yet");
+      }
+      return OptionalLong.empty();
+    } else if (topic.config().stopped().containsKey(at.partition())) {
+      return OptionalLong.empty();
+    } else if (!isVerified(at)) {
+      found.pending(
+          group,
+          at,
+          "the source is not known to have the mirror's records; see 'milena mirror describe'");
+      return OptionalLong.empty();
+    }
     OptionalLong capped = ends.cap(at, commit);
     if (capped.isEmpty()) {
       failures.add("the leader of " + at + " is not available");
-    } else if (capped.getAsLong() < commit && !ends.isPromotionOffset(at, capped.getAsLong())) {
-      pending.put(at, "committed " + commit + ", but the mirror ends at " + capped.getAsLong());
+    } else if (capped.getAsLong() < commit) {
+      String detail = "committed %d, but the copy ends at %d".formatted(commit, capped.getAsLong());
+      if (capped.getAsLong() == surveyed.get(at).sourceEnd()
+          || ends.isPromotionOffset(at, capped.getAsLong())) {
+        found.add(
+            Kind.SKIPPED_OFFSETS,
+            null,
+            group,
+            at,
+            detail,
+            "groups continue at the end of the copy: %s.");
+      } else {
+        found.pending(group, at, detail);
+      }
     }
     return capped;
   }
 
-  /**
-   * Names the partitions whose further records never arrive, in the topics of all offsets that were
-   * offered. A group reads those too in which it has not committed yet.
-   */
-  List<String> abandonedPartitions() {
-    List<String> reasons = new ArrayList<>();
-    for (var topic : MirrorResponses.await(client.metadata(List.copyOf(offered))).data().topics()) {
-      for (int index = 0; index < topic.partitions().size(); index++) {
-        TopicPartition at = new TopicPartition(topic.name(), index);
-        whyAbandoned(at).ifPresent(reason -> reasons.add(at + ": " + reason));
-      }
-    }
-    return reasons;
-  }
-
-  private Optional<String> whyAbandoned(TopicPartition at) {
-    MirrorTopic topic = topics.get(at.topic());
-    if (topic.config().stopped().containsKey(at.partition())) {
-      return Optional.of("the mirror has stopped");
-    } else if (!topic.config().isPromoted()) {
-      return Optional.empty();
-    } else if (topic.topic().partition(at.partition()) == null) {
-      return Optional.of("the topic was promoted without this partition" + ADOPT);
-    } else if (!isVerified(at)) {
-      return Optional.of(UNVERIFIED);
-    }
-    MirrorReport.Partition partition = surveyed.get(at);
-    return partition.missing() > 0
-            && SourceRecords.mayExist(client, at, partition.copiedEnd(), partition.sourceEnd())
-        ? Optional.of(
-            "the source's records from the promotion offset %d on are not copied%s"
-                .formatted(partition.copiedEnd(), ADOPT))
-        : Optional.empty();
-  }
-
-  /** Says which of the source's records a group would miss if it continued here at this offset. */
-  Optional<String> skipped(TopicPartition at, long offset) {
+  /** Adds the source's records that a group would miss if it continued here at this offset. */
+  void checkStart(String group, TopicPartition at, long offset) {
     if (!topics.containsKey(at.topic()) || !isVerified(at)) {
-      return Optional.empty();
+      return;
     }
     MirrorReport.Partition partition = surveyed.get(at);
     long from = Math.max(offset, partition.sourceStart());
-    return partition.startsLate()
-            && from < partition.deletedEnd()
-            && SourceRecords.mayExist(client, at, from, partition.deletedEnd())
-        ? Optional.of(
-            "committed %d, but the mirror starts at %d; get those records from the source and reset the group, or see 'milena mirror recopy'"
-                .formatted(offset, partition.start()))
-        : Optional.empty();
+    if (partition.startsLate()
+        && from < partition.deletedEnd()
+        && SourceRecords.mayExist(client, at, from, partition.deletedEnd())) {
+      found.add(
+          Kind.OFFSETS,
+          null,
+          group,
+          at,
+          "committed %d, but the mirror starts at %d".formatted(offset, partition.start()),
+          "groups would skip records that only the source has: %s. Get those records from the source, and reset the group.");
+    }
   }
 
   /** An offset from a log that was lost and written again would skip the mirror's records. */

@@ -74,6 +74,10 @@ public record DestinationGroups(BrokerClient brokers, ClusterImage image) {
   record Offset(long offset, boolean isCopy) {}
 
   record Group(String id, boolean isShare, boolean isActive, Map<TopicPartition, Offset> offsets) {
+    long offsetIn(TopicPartition at) {
+      return offsets.containsKey(at) ? offsets.get(at).offset() : -1;
+    }
+
     boolean hasMoved(Set<String> topics) {
       return offsets.entrySet().stream()
           .anyMatch(

@@ -3,9 +3,9 @@ package milena.mirror.runtime.offsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ObjLongConsumer;
 import milena.group.offsets.CopiedOffsets;
 import milena.metadata.ClusterImage;
+import milena.mirror.core.Difference.Kind;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
@@ -19,12 +19,6 @@ final class GroupCopy {
   static final long NO_OFFSET = -1;
 
   final String group;
-
-  /** Why a commit is not here yet, although it will be when the mirror has caught up. */
-  final Map<TopicPartition, String> pending = new LinkedHashMap<>();
-
-  /** Why a commit will never be here, unless the operator acts. */
-  final Map<TopicPartition, String> rejected = new LinkedHashMap<>();
 
   /**
    * The partitions in which the group keeps its own offset, with the one that was to replace it.
@@ -46,10 +40,6 @@ final class GroupCopy {
             .setCommittedMetadata(metadata));
   }
 
-  void forEachOffset(ObjLongConsumer<TopicPartition> action) {
-    offsets.forEach((at, offset) -> action.accept(at, offset.committedOffset()));
-  }
-
   boolean isEmpty() {
     return offsets.isEmpty();
   }
@@ -67,7 +57,11 @@ final class GroupCopy {
     return new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values()));
   }
 
-  void onStored(OffsetCommitResponseData response, ClusterImage image, CopyFailures failures) {
+  void onStored(
+      OffsetCommitResponseData response,
+      ClusterImage image,
+      CopyFailures failures,
+      GroupDifferences found) {
     for (var topic : response.topics()) {
       for (var result : topic.partitions()) {
         TopicPartition at =
@@ -76,9 +70,15 @@ final class GroupCopy {
         if (error == CopiedOffsets.MOVED) {
           moved.put(at, offsets.get(at).committedOffset());
         } else if (error == CopiedOffsets.OVERTAKEN) {
-          pending.put(at, "the offset has just changed");
+          found.pending(group, at, "the offset has just changed");
         } else if (error == Errors.OFFSET_METADATA_TOO_LARGE) {
-          rejected.put(at, "the offset's metadata is too large; raise offset.metadata.max.bytes");
+          found.add(
+              Kind.OFFSETS,
+              null,
+              group,
+              at,
+              "the offset's metadata is too large; raise offset.metadata.max.bytes",
+              "offsets can't be copied: %s.");
         } else {
           failures.check(error.code(), "storing the offsets of group " + group);
         }

@@ -1,25 +1,30 @@
 package milena.mirror.runtime.offsets;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import milena.client.BrokerClient;
 import milena.metadata.ClusterImage;
 import milena.metadata.VerifiedImage;
 import milena.metadata.mirror.MirrorSource;
-import milena.mirror.core.Difference;
+import milena.mirror.core.Difference.Kind;
+import milena.mirror.core.Difference.Verdict;
 import milena.mirror.core.MirrorReport;
+import milena.mirror.runtime.offsets.DestinationGroups.Group;
 import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
@@ -41,8 +46,9 @@ public final class OffsetCopier {
   private final ShareCopier shares;
   private final CopyFailures failures = new CopyFailures();
 
-  private final List<SourceGroup> listed = new ArrayList<>();
-  private final Map<String, DestinationGroups.Group> ownGroups = new HashMap<>();
+  private final GroupDifferences found;
+  private final Map<String, SourceGroup> listed = new LinkedHashMap<>();
+  private boolean hasOffsets;
 
   /**
    * @param brokers reaches the brokers of this cluster
@@ -53,7 +59,9 @@ public final class OffsetCopier {
       SourceClient client,
       BrokerClient brokers,
       ClusterImage image,
-      Supplier<MirrorReport> survey) {
+      Supplier<MirrorReport> survey,
+      GroupDifferences found) {
+    this.found = found;
     this.source = source;
     this.client = client;
 
@@ -61,222 +69,163 @@ public final class OffsetCopier {
 
     this.sourceGroups = new SourceGroups(client, failures);
     this.destination = new DestinationGroups(brokers, image);
-    this.copyable = new CopyableOffsets(source, client, brokers, image, survey, failures);
-    this.shares = new ShareCopier(sourceGroups, destination, copyable, failures);
+    this.copyable = new CopyableOffsets(source, client, brokers, image, survey, failures, found);
+    this.shares = new ShareCopier(sourceGroups, destination, copyable, failures, found);
   }
 
-  /**
-   * Copies the offsets of all selected groups. If one group fails, the others are still copied.
-   *
-   * @param isRequested the topics whose differences are returned
-   */
-  public List<Difference> copyAll(Predicate<String> isRequested) {
+  /** Copies the offsets of all selected groups. If one group fails, the others are still copied. */
+  public void copyAll() {
     destination.createOffsetsTopic();
     long readMs = System.currentTimeMillis();
     Predicate<String> isSelected = source.options().groupFilter();
     List<OffsetFetchResponseGroup> read = new ArrayList<>();
     for (Node broker : MirrorResponses.await(client.metadata(List.of())).brokers()) {
-      List<SourceGroup> groups =
-          sourceGroups.listedBy(broker).stream()
-              .filter(group -> isSelected.test(group.id()))
-              .toList();
-      listed.addAll(groups);
-      read.addAll(sourceGroups.offsets(broker, groups));
+      read.addAll(sourceGroups.offsets(broker, list(broker, isSelected)));
     }
-    List<GroupCopy> copies = copy(read, readMs);
-    readOwnGroups();
-    Set<String> atSource = listed.stream().map(SourceGroup::id).collect(Collectors.toSet());
-    ownGroups.keySet().stream()
-        .filter(isSelected)
-        .filter(group -> !atSource.contains(group))
-        .forEach(this::removeCopies);
-    List<Difference> differences = new ArrayList<>(shares.copyAll(listed, isRequested));
-    failures.throwFirst();
-    differences.addAll(differences(read, copies, isRequested));
-    return differences;
+    copyAndCompare(read, readMs, any -> true);
   }
 
-  /** The selected groups that {@link #copyAll} has found at the source. */
-  public List<SourceGroup> listed() {
-    return listed;
+  /** Copies the last offsets of one group, once it has ended at the source. */
+  public void copyGroup(String group) {
+    destination.createOffsetsTopic();
+    Node coordinator = sourceGroups.coordinator(group);
+    Optional<SourceGroup> atSource = list(coordinator, group::equals).stream().findAny();
+    // Offsets are final only if they are read after the members and transactions have ended.
+    boolean hasMembers = sourceGroups.hasMembers(coordinator, group, atSource);
+    failures.throwFirst();
+    if (hasMembers) {
+      found
+          .found()
+          .add(Kind.ACTIVE_GROUP, Verdict.BLOCKING, group, "%s still has members at the source.");
+    } else if (atSource.filter(SourceGroup::isShare).isPresent()) {
+      copyAndCompare(List.of(), 0, group::equals);
+    } else if (sourceGroups.hasOpenCommit(coordinator, group, copyable.topics().values())) {
+      found
+          .found()
+          .add(
+              Kind.OFFSETS,
+              Verdict.BLOCKING,
+              group,
+              "a transaction with offsets of %s is open at the source.");
+    } else {
+      // A source may list no group that has only offsets.
+      listed.putIfAbsent(group, new SourceGroup(coordinator, new ListedGroup().setGroupId(group)));
+      long readMs = System.currentTimeMillis();
+      copyAndCompare(sourceGroups.offsets(coordinator, group), readMs, group::equals);
+    }
+  }
+
+  private List<SourceGroup> list(Node broker, Predicate<String> isSelected) {
+    List<SourceGroup> groups =
+        sourceGroups.listedBy(broker).stream()
+            .filter(group -> isSelected.test(group.id()))
+            .toList();
+    groups.forEach(group -> listed.put(group.id(), group));
+    return groups;
+  }
+
+  /** The selected groups that were found at the source. */
+  public Collection<SourceGroup> listed() {
+    return listed.values();
+  }
+
+  /** The selected topics in which those groups have committed. */
+  public Set<String> topics() {
+    return copyable.offered();
+  }
+
+  /** Whether any of those groups has an offset to copy. */
+  public boolean hasOffsets() {
+    return hasOffsets;
   }
 
   /** Whether a group has offsets at the source, but none in a requested, selected topic. */
-  public boolean readsOnlyOtherTopics(String id, Predicate<String> isRequested) {
+  public boolean readsOnlyOtherTopics(String id) {
     Set<TopicPartition> read =
-        listed.stream()
-            .filter(each -> each.id().equals(id))
-            .findAny()
-            .map(sourceGroups::partitionsOf)
-            .orElse(Set.of());
+        listed.containsKey(id) ? sourceGroups.partitionsOf(listed.get(id)) : Set.of();
     return !read.isEmpty()
         && read.stream()
             .map(TopicPartition::topic)
-            .noneMatch(isRequested.and(source.options().topicFilter()));
+            .noneMatch(found.isRequested().and(source.options().topicFilter()));
   }
 
-  /** Copies the offsets of one group, and says whether they are its last. */
-  public GroupProgress copyGroup(String group) {
-    destination.createOffsetsTopic();
-    Node coordinator = sourceGroups.coordinator(group);
-    Optional<SourceGroup> found =
-        sourceGroups.listedBy(coordinator).stream()
-            .filter(each -> each.id().equals(group))
-            .findAny();
-
-    // Offsets are final only if they are read after the members and transactions have ended.
-    boolean hasMembers = sourceGroups.hasMembers(coordinator, group, found);
-    GroupProgress progress =
-        found.filter(SourceGroup::isShare).isPresent()
-            ? shares.progress(found.get(), hasMembers)
-            : copyGroup(coordinator, group, hasMembers);
-    if (found.isEmpty()) {
-      readOwnGroups();
-      removeCopies(group);
+  private void copyAndCompare(
+      List<OffsetFetchResponseGroup> read, long readMs, Predicate<String> isCompared) {
+    List<GroupCopy> copies = copy(read, readMs);
+    Map<String, Group> ownGroups = new HashMap<>();
+    destination.all(failures).forEach(group -> ownGroups.put(group.id(), group));
+    Function<String, Group> own =
+        id -> ownGroups.getOrDefault(id, new Group(id, false, false, Map.of()));
+    for (GroupCopy copy : copies) {
+      Group here = own.apply(copy.group);
+      hasOffsets |= !copy.isEmpty();
+      copy.moved.forEach(
+          (at, offset) ->
+              found.kept(listed.get(copy.group), at, offset, here.offsetIn(at), here.isActive()));
     }
-    if (progress.pending().isEmpty()) {
-      // It may also have offsets here that the source lacks.
-      readOwnGroups();
-      List<String> pending = skips(group::equals, any -> true);
-      pending.addAll(copyable.abandonedPartitions());
-      progress = new GroupProgress(hasMembers, progress.hasOffsets(), pending);
+    Map<String, Set<TopicPartition>> committed = new HashMap<>();
+    for (OffsetFetchResponseGroup group : read) {
+      committed.put(group.groupId(), DestinationGroups.offsetsOf(group).keySet());
+      committed.get(group.groupId()).stream()
+          .filter(at -> copyable.topics().containsKey(at.topic()))
+          .forEach(at -> found.consuming(listed.get(group.groupId()), at));
+    }
+    for (SourceGroup group : listed.values()) {
+      hasOffsets |= group.isShare() && shares.copy(group, own.apply(group.id()).isActive());
+    }
+    Predicate<String> isSelected = source.options().groupFilter();
+    for (Group group : ownGroups.values()) {
+      if (isCompared.test(group.id())) {
+        Set<TopicPartition> remaining = new HashSet<>(group.offsets().keySet());
+        if (isSelected.test(group.id())) {
+          removeCopies(group, committed.getOrDefault(group.id(), Set.of()))
+              .forEach(remaining::remove);
+        }
+        remaining.forEach(at -> copyable.checkStart(group.id(), at, group.offsetIn(at)));
+      }
     }
     failures.throwFirst();
-    return progress;
   }
 
-  private GroupProgress copyGroup(Node coordinator, String group, boolean hasMembers) {
-    List<String> pending = new ArrayList<>();
-    if (sourceGroups.hasOpenCommit(coordinator, group, copyable.topics().values())) {
-      pending.add("a transaction with offsets of the group is open at the source");
-    }
-    long readMs = System.currentTimeMillis();
-    boolean hasOffsets = false;
-    for (GroupCopy copy : copy(sourceGroups.offsets(coordinator, group), readMs)) {
-      if (!copy.moved.isEmpty()) {
-        readOwnGroups();
-      }
-      copy.moved.forEach(
-          (at, offset) -> {
-            if (ownOffset(group, at) != offset) {
-              GroupConflicts.add(copy.rejected, at, offset, ownOffset(group, at));
-            }
-          });
-      copy.forEachOffset(
-          (at, offset) ->
-              copyable.skipped(at, offset).ifPresent(reason -> copy.pending.put(at, reason)));
-      copy.pending.putAll(copy.rejected);
-      copy.pending.forEach((at, reason) -> pending.add(at + ": " + reason));
-      hasOffsets |= !copy.isEmpty();
-    }
-    return new GroupProgress(hasMembers, hasOffsets, pending);
-  }
-
-  private List<Difference> differences(
-      List<OffsetFetchResponseGroup> read, List<GroupCopy> copies, Predicate<String> isRequested) {
-    Set<String> active =
-        listed.stream()
-            .filter(SourceGroup::isActive)
-            .map(SourceGroup::id)
-            .collect(Collectors.toSet());
-    List<String> conflicts = new ArrayList<>();
-    List<String> rejections = new ArrayList<>();
-    for (GroupCopy copy : copies) {
-      // A group that has moved is usually ahead of its last commit at the source.
-      copy.moved.forEach(
-          (at, offset) -> {
-            if (isRequested.test(at.topic())
-                && (ownOffset(copy.group, at) < offset || active.contains(copy.group))) {
-              conflicts.add(
-                  GroupConflicts.describe(copy.group, at, offset, ownOffset(copy.group, at)));
-            }
-          });
-
-      copy.rejected.forEach(
-          (at, reason) -> {
-            if (isRequested.test(at.topic())) {
-              rejections.add("%s in %s (%s)".formatted(copy.group, at, reason));
-            }
-          });
-    }
-
-    List<String> consuming =
-        read.stream()
-            .filter(group -> active.contains(group.groupId()))
-            .filter(
-                group ->
-                    group.topics().stream()
-                        .anyMatch(
-                            topic ->
-                                copyable.topics().containsKey(topic.name())
-                                    && isRequested.test(topic.name())))
-            .map(OffsetFetchResponseGroup::groupId)
-            .toList();
-    return Stream.of(
-            Difference.Kind.OFFSETS.of(conflicts, GroupConflicts.USED_IN_BOTH),
-            Difference.Kind.OFFSETS.of(rejections, "offsets can't be copied: %s."),
-            Difference.Kind.OFFSETS.of(skips(any -> true, isRequested), GroupConflicts.SKIPPING),
-            Difference.Kind.ACTIVE_GROUP.of(consuming, GroupConflicts.CONSUMING))
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  private List<String> skips(Predicate<String> isGroup, Predicate<String> isRequested) {
-    List<String> skips = new ArrayList<>();
-    for (DestinationGroups.Group group : ownGroups.values()) {
-      group
-          .offsets()
-          .forEach(
-              (at, own) -> {
-                if (isGroup.test(group.id()) && isRequested.test(at.topic())) {
-                  copyable
-                      .skipped(at, own.offset())
-                      .ifPresent(
-                          reason -> skips.add("%s in %s (%s)".formatted(group.id(), at, reason)));
+  /** Follows the deletion of offsets, once their coordinator at the source has confirmed it. */
+  private List<TopicPartition> removeCopies(Group group, Set<TopicPartition> committed) {
+    boolean followsDeletions =
+        source.options().deletionDelayMs() == 0 && VerifiedImage.of(image).isPresent();
+    List<TopicPartition> deleted = new ArrayList<>();
+    group
+        .offsets()
+        .forEach(
+            (at, own) -> {
+              if (own.isCopy()
+                  && !committed.contains(at)
+                  && copyable.topics().containsKey(at.topic())
+                  && copyable.isVerified(at)) {
+                if (followsDeletions && copyable.isUnpromotedMirror(at)) {
+                  deleted.add(at);
+                } else {
+                  found.add(
+                      Kind.SKIPPED_OFFSETS,
+                      null,
+                      group.id(),
+                      at,
+                      "offset " + own.offset(),
+                      "groups keep copied offsets that the source no longer has: %s.");
                 }
-              });
+              }
+            });
+    if (deleted.isEmpty() || !failures.isEmpty()) {
+      return List.of();
     }
-    return skips;
-  }
-
-  private void readOwnGroups() {
-    ownGroups.clear();
-    destination.all(failures).forEach(group -> ownGroups.put(group.id(), group));
-  }
-
-  private long ownOffset(String group, TopicPartition at) {
-    return Optional.ofNullable(ownGroups.get(group))
-        .map(own -> own.offsets().get(at))
-        .map(DestinationGroups.Offset::offset)
-        .orElse(-1L);
-  }
-
-  /** Follows the deletion of a group, once its coordinator at the source has confirmed it. */
-  private void removeCopies(String group) {
-    if (!ownGroups.containsKey(group)
-        || source.options().deletionDelayMs() > 0
-        || VerifiedImage.of(image).isEmpty()
-        || !failures.isEmpty()) {
-      return;
-    }
-    List<TopicPartition> copied =
-        ownGroups.get(group).offsets().entrySet().stream()
-            .filter(each -> each.getValue().isCopy())
-            .map(Map.Entry::getKey)
-            .filter(copyable::isUnpromotedMirror)
-            .toList();
     long readMs = System.currentTimeMillis();
-    if (copied.stream().noneMatch(copyable::isVerified)
-        || sourceGroups.offsets(sourceGroups.coordinator(group), group).stream()
-            .anyMatch(found -> !DestinationGroups.offsetsOf(found).isEmpty())
-        || !failures.isEmpty()) {
-      return;
+    sourceGroups
+        .offsets(sourceGroups.coordinator(group.id()), group.id())
+        .forEach(again -> deleted.removeAll(DestinationGroups.offsetsOf(again).keySet()));
+    if (!deleted.isEmpty() && failures.isEmpty()) {
+      GroupCopy removal = new GroupCopy(group.id());
+      deleted.forEach(at -> removal.add(at, GroupCopy.NO_OFFSET, ""));
+      store(List.of(removal), readMs);
     }
-    GroupCopy removal = new GroupCopy(group);
-    copied.stream()
-        .filter(copyable::isVerified)
-        .forEach(at -> removal.add(at, GroupCopy.NO_OFFSET, ""));
-    store(List.of(removal), readMs);
+    return deleted;
   }
 
   private List<GroupCopy> copy(List<OffsetFetchResponseGroup> groups, long readMs) {
@@ -304,7 +253,7 @@ public final class OffsetCopier {
     for (GroupCopy copy : copies) {
       failures
           .await(responses.next())
-          .ifPresent(response -> copy.onStored(response, image, failures));
+          .ifPresent(response -> copy.onStored(response, image, failures, found));
     }
   }
 
@@ -315,7 +264,7 @@ public final class OffsetCopier {
         if (commit.committedOffset() >= 0) {
           TopicPartition at = new TopicPartition(topic.name(), commit.partitionIndex());
           copyable
-              .offsetToStore(at, commit.committedOffset(), ends, copy.pending)
+              .offsetToStore(copy.group, at, commit.committedOffset(), ends)
               .ifPresent(offset -> copy.add(at, offset, commit.metadata()));
         }
       }

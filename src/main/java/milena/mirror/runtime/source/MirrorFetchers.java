@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionView;
@@ -15,6 +16,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.VerifiedImage;
 import milena.metadata.mirror.MirrorSource;
+import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.StoppedPartition;
 import milena.mirror.core.FetchBudget;
 import milena.mirror.core.MirrorState;
@@ -52,7 +54,7 @@ public final class MirrorFetchers implements AutoCloseable {
   private final Map<PartitionHandle, MirroredPartition> partitions = new HashMap<>();
   private volatile List<Map.Entry<TopicPartition, MirrorStatus>> published = List.of();
   private ClusterImage image;
-  private boolean isPaused;
+  private Predicate<String> isSuspended = any -> false;
   private long deletionDelayMs;
   private boolean awaitsMetadata;
   private long scannedMs;
@@ -106,7 +108,8 @@ public final class MirrorFetchers implements AutoCloseable {
           .ifPresent(
               found -> {
                 budget.limit(found.options().bytesPerSecond());
-                isPaused = found.policy().isPaused();
+                isSuspended =
+                    found.policy().isPaused() ? any -> true : found.options().exceptFilter();
                 // A rollback may have lost a longer delay, a pause or a promotion.
                 deletionDelayMs =
                     VerifiedImage.of(image).isPresent()
@@ -141,7 +144,7 @@ public final class MirrorFetchers implements AutoCloseable {
   }
 
   private boolean isLedMirror(PartitionView view) {
-    if (isPaused || !view.leading() || !view.isReadOnly()) {
+    if (!view.leading() || !view.isReadOnly() || isSuspended.test(view.name().topic())) {
       return false;
     }
     MirrorConfig config = view.log().mirror().orElseThrow();
@@ -160,6 +163,7 @@ public final class MirrorFetchers implements AutoCloseable {
     }
     MirrorState state = partition.state;
     state.delayDeletions(deletionDelayMs);
+    state.onTombstoneRetention(MirrorTopic.tombstoneRetentionMs(image, view.name().topic()));
     // A replica reports a write just before it publishes the view with the new end.
     if (partition.isReplicated()) {
       state.onLocalLog(view.leaderEpoch(), view.log().logEndOffset());

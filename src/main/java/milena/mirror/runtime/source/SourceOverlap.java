@@ -2,6 +2,7 @@ package milena.mirror.runtime.source;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.utils.Time;
 
 /** Runs an {@link OverlapCheck} of a replica that this broker leads, outside its fetcher. */
 public final class SourceOverlap {
@@ -42,6 +44,24 @@ public final class SourceOverlap {
    */
   public CompletableFuture<OverlapCheck.Comparison> compare(
       SourceLeader leader, long from, boolean waits) {
+    return fetch(leader, from, waits)
+        .thenCompose(fetched -> read(log -> check.compare(fetched, from)));
+  }
+
+  /** See {@link OverlapCheck#mayLackTombstones}. It blocks, and is true after the deadline. */
+  public boolean mayLackTombstones(SourceLeader leader, long from, long deadlineMs) {
+    try {
+      return check.mayLackTombstones(
+          offset ->
+              MirrorResponses.await(
+                  fetch(leader, offset, false), deadlineMs - Time.SYSTEM.hiResClockMs()),
+          from);
+    } catch (IOException | KafkaException unknown) {
+      return true;
+    }
+  }
+
+  private CompletableFuture<FetchedBatches> fetch(SourceLeader leader, long from, boolean waits) {
     FetchRequest.Builder request =
         MirrorReads.request(
             Map.of(replica.view().name(), leader.fetchAt(from, MirrorReads.OVERLAP_BYTES)),
@@ -49,8 +69,7 @@ public final class SourceOverlap {
             waits ? DOWNLOAD_WAIT_MS : 0);
     return client
         .<FetchResponse>send(leader.broker(), request)
-        .thenApply(response -> batchesOf(response, from))
-        .thenCompose(fetched -> read(log -> check.compare(fetched, from)));
+        .thenApply(response -> batchesOf(response, from));
   }
 
   <T> CompletableFuture<T> read(RetryingRead.Attempt<T> attempt) {
