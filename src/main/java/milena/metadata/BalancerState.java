@@ -1,5 +1,6 @@
 package milena.metadata;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,9 +73,14 @@ public record BalancerState(
         || (moves.containsKey(id) && moves.get(id).isOf(partition));
   }
 
-  /** How fast each broker may receive the copies. */
-  public long bytesPerSecond(BalancerConfig config) {
-    return drainBytesPerSecond > 0 ? drainBytesPerSecond : config.bytesPerSecond();
+  /** How fast each broker may receive the copies. A drain that is blocked slows down nothing. */
+  public long bytesPerSecond(ClusterImage image, BalancerConfig config) {
+    boolean isDraining =
+        drainBytesPerSecond > 0
+            && moves.keySet().stream()
+                .map(image::partition)
+                .anyMatch(each -> each != null && !Collections.disjoint(each.replicas(), draining));
+    return isDraining ? drainBytesPerSecond : config.bytesPerSecond();
   }
 
   public BalancerState paused(boolean now) {

@@ -98,7 +98,7 @@ public record BalancerStatus(
     }
     LongSummaryStatistics bytes =
         bytesByBroker.values().stream().mapToLong(each -> each).summaryStatistics();
-    long leastSeconds = Math.max(0, bytes.getMax()) / state.bytesPerSecond(config);
+    long leastSeconds = Math.max(0, bytes.getMax()) / state.bytesPerSecond(image, config);
     return new BalancerStatus(
         config.isEnabled(),
         state.isPaused(),

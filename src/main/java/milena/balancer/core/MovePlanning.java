@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,7 +19,6 @@ import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
 import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep.Start;
-import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
@@ -29,6 +28,7 @@ import milena.metadata.placement.BrokerTotals;
 import milena.metadata.placement.MoveGoal;
 import milena.metadata.placement.PlanBroker;
 import milena.metadata.placement.PlanPartition;
+import milena.metadata.placement.Racks;
 import milena.metadata.placement.ReplicaPlanner;
 import milena.metadata.placement.ReplicaPlanner.Assignment;
 import milena.metadata.placement.ReplicaPlanner.Scope;
@@ -51,7 +51,7 @@ final class MovePlanning {
   private final Situation situation;
   private final ClusterUsage usage;
   private final RecentMoves recent;
-  private final boolean hasRacks;
+  private final Map<Integer, String> racks;
   private final List<TopicIdPartition> ids = new ArrayList<>();
   private final List<PlanPartition> partitions = new ArrayList<>();
   private final Map<Integer, Integer> replicaCounts;
@@ -70,7 +70,7 @@ final class MovePlanning {
     this.situation = situation;
     this.usage = usage;
     this.recent = recent;
-    this.hasRacks = image.brokers().values().stream().anyMatch(each -> each.rack().isPresent());
+    this.racks = Racks.completed(Situation.racksOf(image, image.brokers().keySet()));
     this.replicaCounts = new HashMap<>(image.totals().replicas());
     for (int id : situation.active()) {
       DiskReport disks = usage.of(id);
@@ -145,7 +145,7 @@ final class MovePlanning {
       return "they are being reassigned manually";
     } else if (!partition.hasLeader()) {
       return "they have no leader, or their replicas disagree. Start their brokers. To give their records up, delete"
-          + " the topic, or reassign them by hand and elect a leader uncleanly";
+          + " the topic, or start a reassignment of them, elect a leader uncleanly, and start it again";
     }
     return !isRequested && situation.config().excludes(topic)
         ? "they are in " + BalancerConfig.EXCLUDED_TOPICS
@@ -179,7 +179,7 @@ final class MovePlanning {
                   .thenComparing(
                       id ->
                           brokers.stream()
-                              .filter(other -> rackOf(other).equals(rackOf(id)))
+                              .filter(other -> Objects.equals(racks.get(other), racks.get(id)))
                               .count())
                   .thenComparing(id -> !id.equals(brokers.get(0)))
                   .thenComparing(id -> replicaCounts.getOrDefault(id, 0)));
@@ -187,13 +187,6 @@ final class MovePlanning {
       replicaCounts.merge(surplus, -1, Integer::sum);
     }
     return brokers;
-  }
-
-  /** While racks are being introduced, the brokers without one must not count as one rack. */
-  private String rackOf(int broker) {
-    return Optional.ofNullable(image.brokers().get(broker))
-        .flatMap(BrokerImage::rack)
-        .orElse(hasRacks ? "of broker " + broker : "");
   }
 
   private void block(TopicIdPartition id, String reason) {
@@ -218,7 +211,7 @@ final class MovePlanning {
                 id ->
                     new PlanBroker(
                         id,
-                        rackOf(id),
+                        racks.get(id),
                         situation.receivers().contains(id),
                         usage.of(id).capacityBytes(),
                         usage.of(id).otherBytes()))
@@ -231,6 +224,9 @@ final class MovePlanning {
       plan = isWorthLeading(plan) ? plan : planner.plan(partitions, Scope.NOTHING_ELSE);
     }
     List<Start> moves = moves(plan);
+    if (balances) {
+      blockPoorSpreads(plan);
+    }
     List<String> obstacles = obstacles();
     if (balances) {
       obstacles.addAll(fullDisks(brokers, plan));
@@ -259,6 +255,17 @@ final class MovePlanning {
         Comparator.comparing(Start::goal)
             .thenComparing(each -> image.partition(each.id()).isr().size()));
     return moves;
+  }
+
+  private void blockPoorSpreads(List<Assignment> plan) {
+    Racks usable = new Racks(Situation.racksOf(image, situation.receivers()));
+    for (int p = 0; p < plan.size(); p++) {
+      if (partitions.get(p).pinned().isEmpty() && usable.isPoorSpread(plan.get(p).brokers())) {
+        block(
+            ids.get(p),
+            "the other racks have no room, or an operator has moved them, or replicas of those racks, in the last six hours");
+      }
+    }
   }
 
   private List<String> obstacles() {

@@ -15,6 +15,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.Rollback;
 import milena.metadata.TopicImage;
+import milena.metadata.placement.Racks;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -110,6 +111,13 @@ record Situation(
         hold);
   }
 
+  /** A broker without a rack has the value null. */
+  static Map<Integer, String> racksOf(ClusterImage image, Set<Integer> brokers) {
+    Map<Integer, String> racks = new HashMap<>();
+    brokers.forEach(id -> racks.put(id, image.brokers().get(id).rack().orElse(null)));
+    return racks;
+  }
+
   /** The internal topics that were created for a smaller cluster. */
   private static Map<Uuid, Integer> raisedFactors(
       ClusterImage image, BalancerConfig config, int brokers) {
@@ -158,12 +166,8 @@ record Situation(
     } else if (!usage.reporters().containsAll(watch.active())) {
       return "Not all brokers have reported their disks.";
     }
-    List<Integer> withoutRack =
-        watch.active().stream()
-            .filter(id -> image.brokers().get(id).rack().isEmpty())
-            .sorted()
-            .toList();
-    if (!withoutRack.isEmpty() && withoutRack.size() < watch.active().size()) {
+    List<Integer> withoutRack = Racks.lacking(racksOf(image, watch.active()));
+    if (!withoutRack.isEmpty()) {
       return "Only some brokers have a rack. Set broker.rack on %s too."
           .formatted(Amounts.firstOf(withoutRack));
     }

@@ -40,6 +40,8 @@ final class FollowerRole extends ReplicaRole {
   /** Whether a reassignment is adding this replica. */
   private boolean joins;
 
+  private boolean hasWarnedOfSpace;
+
   /** Null until the leader reports a gap in remote storage that this replica may fill. */
   private GapUpload gapUpload;
 
@@ -467,6 +469,15 @@ final class FollowerRole extends ReplicaRole {
   /** Retention and DeleteRecords need the leader's offsets to free this disk. */
   private void awaitSpace(FollowerState.Response response) throws IOException {
     PartitionLog open = log.get();
+    if (joins
+        && !hasWarnedOfSpace
+        && !handle.directory().space().hasRoomFor(DiskSpace.Writer.MOVE, 0)) {
+      hasWarnedOfSpace = true;
+      LOG.warn(
+          "The move of {} waits, because {} is nearly full. Free space there, or cancel the reassignment.",
+          open.name(),
+          handle.directory().path());
+    }
     boolean hasNewStart = open.logStartOffset() > handle.view().log().logStartOffset();
     state.onTaken(response.highWatermark(), open.logEndOffset());
     handle.behind = Math.max(0, response.highWatermark() - open.logEndOffset());

@@ -445,7 +445,8 @@ public final class Replica {
       role = role.resign(Errors.NOT_LEADER_OR_FOLLOWER);
       return;
     }
-    close(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    boolean hasMoved = host.replication().cluster().partition(handle.id()) != null;
+    close(hasMoved ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.UNKNOWN_TOPIC_OR_PARTITION);
     stopped(delete.replyTo(), image == null || log.delete(delete.permit()));
   }
 

@@ -62,7 +62,7 @@ public final class ReplicationThrottles {
     leaders.change(config.leaderBytesPerSecond(), throttled(image, ThrottledReplicas.LEADERS));
     followers.change(
         config.followerBytesPerSecond(), throttled(image, ThrottledReplicas.FOLLOWERS));
-    copies.change(BalancerState.of(image).bytesPerSecond(balancer), received(image));
+    copies.change(BalancerState.of(image).bytesPerSecond(image, balancer), received(image));
     moves.bound(config.moveBytesPerSecond());
   }
 

@@ -44,13 +44,18 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
         earlier != null
             && candidate.histories().stream().anyMatch(each -> isMovedSingleNode(each, earlier));
     Set<Uuid> fsynced = fsyncedTopics(candidate, earlier);
+    // A new replica serves before the broker has reported which directory it has chosen.
+    boolean hasLostAny =
+        earlier != null
+            && renamed.isEmpty()
+            && !candidate.directories().containsAll(earlier.directories());
     forEach(
         (id, directory) -> {
           boolean isGone =
               isLost(directory, candidate.directories()) && !renamed.contains(directory);
           if (isGone
               || restored.contains(directory)
-              || !restored.isEmpty() && isUnknown(directory)) {
+              || isUnknown(directory) && (hasLostAny || !restored.isEmpty())) {
             recovery.apply(delta, id, new Returned(broker, Loss.ANY_RECORDS));
             return;
           }

@@ -3,6 +3,7 @@ package milena.metadata.placement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Rates how a partition's replicas are spread over the racks of the usable brokers. In the best
@@ -22,6 +23,26 @@ public final class Racks {
     racksByBroker.forEach((broker, rack) -> rackIndexes.put(broker, names.indexOf(rack)));
     brokerCounts = new int[names.size()];
     rackIndexes.values().forEach(rack -> brokerCounts[rack]++);
+  }
+
+  /** The brokers without a rack, if others have one, as while racks are being introduced. */
+  public static List<Integer> lacking(Map<Integer, String> racksByBroker) {
+    List<Integer> lacking =
+        racksByBroker.keySet().stream()
+            .filter(id -> racksByBroker.get(id) == null)
+            .sorted()
+            .toList();
+    return lacking.size() < racksByBroker.size() ? lacking : List.of();
+  }
+
+  /**
+   * Gives each broker that is {@link #lacking} a rack its own. As one rack, they would send a
+   * replica of every partition to the first broker that has another.
+   */
+  public static Map<Integer, String> completed(Map<Integer, String> racksByBroker) {
+    Map<Integer, String> all = new TreeMap<>(racksByBroker);
+    lacking(racksByBroker).forEach(id -> all.put(id, "of broker " + id));
+    return all;
   }
 
   /** Whether the usable brokers allow a better spread. */

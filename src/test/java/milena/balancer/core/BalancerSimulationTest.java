@@ -314,6 +314,7 @@ public class BalancerSimulationTest extends JUnitSuite {
     cluster.register(1, Optional.of("other"));
     cluster.run(60 * MINUTE_MS);
     assertTrue(cluster.replicasOn(1) > 12);
+    assertBlocked(cluster, "the other racks have no room");
     assertTrue(cluster.reports().get(1).usedBytes() < 0.8 * CAPACITY_BYTES);
   }
 
@@ -325,10 +326,12 @@ public class BalancerSimulationTest extends JUnitSuite {
     cluster.unregister(4);
     cluster.config =
         new BalancerConfig(false, GIB, 15 * MINUTE_MS, 80, List.of(), Map.of(), Map.of());
-    assertTrue(cluster.request(Action.DRAIN, List.of(4), List.of(), 0).ok());
+    assertTrue(cluster.request(Action.DRAIN, List.of(4), List.of(), 1_000).ok());
     cluster.run(30 * MINUTE_MS);
     assertEquals(1, cluster.replicasOn(4));
     assertBlocked(cluster, "single-3");
+    assertEquals(
+        GIB, BalancerState.of(cluster.image).bytesPerSecond(cluster.image, cluster.config));
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterEvent;
@@ -67,6 +68,26 @@ public class BrokerDecisionsTest extends JUnitSuite {
     assertEquals(image.lastSequence(), decision.reply().epoch());
     assertEquals(decision.reply().epoch(), image.brokers().get(3).epoch());
     assertTrue(image.brokers().get(3).fenced());
+  }
+
+  @Test
+  public void aReplicaWhoseDirectoryWasNotReportedYetIsNotEligibleAfterTheLossOfADirectory() {
+    PartitionImage unreported =
+        new PartitionImage(
+            List.of(1, 2),
+            List.of(Uuid.ZERO_UUID, Images.directory(2)),
+            List.of(1),
+            List.of(),
+            1,
+            0,
+            0);
+    ClusterImage image =
+        Images.withTopic(Images.brokers(2), "t", unreported)
+            .apply(
+                new BrokerEvent.BrokerDirectoriesChanged(
+                    1, 101, List.of(Images.directory(1), new Uuid(6, 1))));
+    image = registered(image, candidate(1, 1, Images.directory(1), PreviousStop.PROCESS_CRASH));
+    assertFalse(image.topic("t").partition(0).isCandidate(1));
   }
 
   @Test

@@ -47,8 +47,16 @@ final class RackCheck {
             .toList();
     String fullest =
         Collections.max(places, Comparator.comparing(each -> Collections.frequency(places, each)));
-    return ": %d of %d replicas are %s. Repair with 'milena reassign plan'."
+    List<Integer> lacking = Racks.lacking(names);
+    String remedy =
+        lacking.isEmpty()
+            ? "Repair with 'milena reassign plan'"
+            : "First set broker.rack on brokers " + lacking;
+    return ": %d of %d replicas are %s. %s."
         .formatted(
-            Collections.frequency(places, fullest), replicas.size(), ClientText.escaped(fullest));
+            Collections.frequency(places, fullest),
+            replicas.size(),
+            ClientText.escaped(fullest),
+            remedy);
   }
 }

@@ -30,6 +30,7 @@ import milena.common.PartitionOrder;
 import milena.common.TextInput;
 import milena.metadata.BalancerChange;
 import milena.metadata.BalancerChange.Action;
+import milena.metadata.placement.Racks;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.Node;
@@ -93,6 +94,13 @@ public final class ReassignCommand extends ClusterCommandGroup {
       missing.removeAll(racks.keySet());
       if (!missing.isEmpty()) {
         throw new CommandFailure("These brokers are not up: " + missing + ".");
+      }
+      if (!Racks.lacking(racks).isEmpty()) {
+        err()
+            .printf(
+                "Brokers %s have no rack, so the plan treats each as its own.%n",
+                Racks.lacking(racks));
+        racks.putAll(Racks.completed(racks));
       }
       Collection<String> names = topics.isEmpty() ? Topics.all(admin) : topics;
       ReassignmentPlan current = Moves.wanted(admin, () -> Topics.describe(admin, names));
