@@ -3,9 +3,12 @@ package milena.node;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.http.HttpHandler;
 import milena.http.HttpProfile;
 import milena.http.HttpReply;
@@ -48,9 +51,7 @@ final class NodeHttp implements AutoCloseable {
         "/health/started",
         request -> health(() -> hasStarted ? Optional.empty() : Optional.of(whyStarting())));
     server.serve("/health/ready", request -> health(this::obstacle));
-    server.serve(
-        "/health/stoppable",
-        request -> health(() -> Optional.ofNullable(run).flatMap(RunningNode::stopObstacle)));
+    server.serve("/health/stoppable", this::stoppable);
     server.serve(CONSOLE, this::noConsole);
     server.serve(METRICS, NO_METRICS);
   }
@@ -111,6 +112,25 @@ final class NodeHttp implements AutoCloseable {
   private Optional<String> obstacle() {
     RunningNode current = run;
     return current == null ? Optional.of(whyStarting()) : current.obstacle();
+  }
+
+  private CompletionStage<HttpReply> stoppable(HttpRequest request) {
+    RunningNode current = run;
+    if (request.parameter("permanently").filter("true"::equals).isPresent()) {
+      return health(() -> current == null ? Optional.of(whyStarting()) : current.removalObstacle());
+    }
+    Set<Integer> stopping;
+    try {
+      stopping =
+          Stream.of(request.parameter("without").orElse("").split(","))
+              .filter(id -> !id.isEmpty())
+              .map(Integer::valueOf)
+              .collect(Collectors.toSet());
+    } catch (NumberFormatException e) {
+      return CompletableFuture.completedFuture(
+          HttpReply.text(400, "The parameter 'without' takes node ids, separated by commas."));
+    }
+    return health(() -> current == null ? Optional.empty() : current.stopObstacle(stopping));
   }
 
   private CompletionStage<HttpReply> noConsole(HttpRequest request) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -316,7 +317,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   }
 
   /** Why the node should not be stopped now. One that doesn't serve can always be stopped. */
-  Optional<String> stopObstacle() {
+  Optional<String> stopObstacle(Set<Integer> stopping) {
     boolean lacksMajority =
         config.problems().own().stream().anyMatch(each -> each.kind() == Problem.Kind.NO_MAJORITY);
     if (!state.isRunning() || lacksMajority || restartReason().isPresent()) {
@@ -324,13 +325,25 @@ final class RunningNode implements NodeGuardian.EndListener {
     } else if (core.log().quorum().leader() < 0) {
       return Optional.of("the controllers are electing a leader");
     }
+    return stopCheck().obstacle(stopping);
+  }
+
+  /** Why the node should not be stopped for good. A controller may become a voter at any time. */
+  Optional<String> removalObstacle() {
+    if (config.broker().isController()) {
+      return Optional.of(
+          "this node would not return, but is a controller. Restore the number of nodes");
+    }
+    return state.isRunning() ? stopCheck().remainingReplicas() : obstacle();
+  }
+
+  private StopCheck stopCheck() {
     ClusterImage image = core.images().current();
     return new StopCheck(
-            config.broker().nodeId(),
-            image,
-            core.log().voters().keySet(),
-            topic -> core.settings().topic(image, topic).minInSyncReplicas())
-        .obstacle();
+        config.broker().nodeId(),
+        image,
+        core.log().voters().keySet(),
+        topic -> core.settings().topic(image, topic).minInSyncReplicas());
   }
 
   /** Why the process should be restarted; empty unless that would help. */

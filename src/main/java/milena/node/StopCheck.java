@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 import milena.common.Amounts;
 import milena.metadata.BrokerImage;
@@ -19,18 +20,37 @@ import milena.metadata.TopicImage;
  */
 record StopCheck(
     int nodeId, ClusterImage image, Set<Integer> voters, ToIntFunction<String> minInSync) {
-  /** What needs this node; empty if nothing does that another node could take over. */
-  Optional<String> obstacle() {
-    return quorum().or(this::partitions);
+  /**
+   * What needs this node during a restart; empty if nothing does that another node could take over.
+   *
+   * @param stopping other nodes that may still run, but count as down
+   */
+  Optional<String> obstacle(Set<Integer> stopping) {
+    return quorum(stopping).or(() -> partitions(stopping));
+  }
+
+  /** The replicas that would be missing if this node never returned. */
+  Optional<String> remainingReplicas() {
+    Set<String> held = partitionsWhere((topic, partition) -> partition.replicas().contains(nodeId));
+    return held.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "this node would not return, but has replicas of %s. Keep it, or run 'milena reassign drain %d'"
+                .formatted(Amounts.firstOf(held), nodeId));
   }
 
   /** Fewer than three controllers have no spare one by design. */
-  private Optional<String> quorum() {
-    List<Integer> down = voters.stream().filter(id -> id != nodeId && !isUp(id)).sorted().toList();
+  private Optional<String> quorum(Set<Integer> stopping) {
+    List<Integer> down =
+        voters.stream()
+            .filter(id -> id != nodeId && (stopping.contains(id) || !isUp(id)))
+            .sorted()
+            .toList();
     boolean keepsMajority = 2 * (voters.size() - down.size() - 1) > voters.size();
     return keepsMajority || voters.size() < 3 || !voters.contains(nodeId)
         ? Optional.empty()
-        : Optional.of("the quorum needs this node while the controllers " + down + " are down");
+        : Optional.of(
+            "the quorum needs this node while the controllers " + down + " are down or stopping");
   }
 
   private boolean isUp(int id) {
@@ -38,22 +58,34 @@ record StopCheck(
     return image.membership().nodes().containsKey(id) && (broker == null || broker.active());
   }
 
-  private Optional<String> partitions() {
-    Set<String> needing = new TreeSet<>();
-    for (TopicImage topic : image.topics().values()) {
-      int needed = minInSync.applyAsInt(topic.name());
-      for (int index = 0; index < topic.partitions().size(); index++) {
-        PartitionImage partition = topic.partition(index);
-        boolean hasSpare = partition.replicasBefore().size() > needed;
-        if (hasSpare && partition.isr().contains(nodeId) && partition.isr().size() <= needed) {
-          needing.add(topic.name() + "-" + index);
-        }
-      }
-    }
+  private Optional<String> partitions(Set<Integer> stopping) {
+    Set<String> needing =
+        partitionsWhere(
+            (topic, partition) -> {
+              int needed = minInSync.applyAsInt(topic);
+              return partition.isr().contains(nodeId)
+                  && partition.replicasBefore().size() > needed
+                  && partition.isr().stream()
+                          .filter(id -> id != nodeId && !stopping.contains(id))
+                          .count()
+                      < needed;
+            });
     return needing.isEmpty()
         ? Optional.empty()
         : Optional.of(
             Amounts.firstOf(needing)
                 + " would have fewer than min.insync.replicas without this node");
+  }
+
+  private Set<String> partitionsWhere(BiPredicate<String, PartitionImage> condition) {
+    Set<String> names = new TreeSet<>();
+    for (TopicImage topic : image.topics().values()) {
+      for (int index = 0; index < topic.partitions().size(); index++) {
+        if (condition.test(topic.name(), topic.partition(index))) {
+          names.add(topic.name() + "-" + index);
+        }
+      }
+    }
+    return names;
   }
 }

@@ -35,16 +35,38 @@ public class StopCheckTest extends JUnitSuite {
   public void onlyAQuorumWithASpareVoterIsGuarded() {
     ClusterImage noneRuns = image(List.of(1), List.of(1));
     assertEquals(
-        Optional.of("the quorum needs this node while the controllers [2, 3] are down"),
-        new StopCheck(1, noneRuns, Set.of(1, 2, 3), topic -> 1).obstacle());
+        Optional.of("the quorum needs this node while the controllers [2, 3] are down or stopping"),
+        new StopCheck(1, noneRuns, Set.of(1, 2, 3), topic -> 1).obstacle(Set.of()));
     for (Set<Integer> voters : List.of(Set.of(1), Set.of(1, 2), Set.of(2, 3, 4))) {
-      assertEquals(Optional.empty(), new StopCheck(1, noneRuns, voters, topic -> 1).obstacle());
+      assertEquals(
+          Optional.empty(), new StopCheck(1, noneRuns, voters, topic -> 1).obstacle(Set.of()));
     }
+  }
+
+  @Test
+  public void nodesThatAreStoppingCountAsDown() {
+    List<Integer> all = List.of(1, 2, 3);
+    StopCheck check = new StopCheck(1, image(all, all), Set.of(), topic -> 2);
+    assertEquals(
+        Optional.of("orders-0 would have fewer than min.insync.replicas without this node"),
+        check.obstacle(Set.of(3)));
+    assertEquals(Optional.empty(), check.obstacle(Set.of(1, 4)));
+  }
+
+  @Test
+  public void aNodeLeavesForGoodOnlyWithoutReplicas() {
+    ClusterImage image = image(List.of(1, 2, 3), List.of(2, 3));
+    assertEquals(
+        Optional.of(
+            "this node would not return, but has replicas of orders-0. Keep it, or run 'milena reassign drain 1'"),
+        new StopCheck(1, image, Set.of(), topic -> 1).remainingReplicas());
+    assertEquals(
+        Optional.empty(), new StopCheck(4, image, Set.of(), topic -> 1).remainingReplicas());
   }
 
   private static Optional<String> obstacle(
       List<Integer> replicas, List<Integer> isr, int minInSync) {
-    return new StopCheck(1, image(replicas, isr), Set.of(), topic -> minInSync).obstacle();
+    return new StopCheck(1, image(replicas, isr), Set.of(), topic -> minInSync).obstacle(Set.of());
   }
 
   private static ClusterImage image(List<Integer> replicas, List<Integer> isr) {
