@@ -20,8 +20,17 @@ dedicatedControllers:
 upgrade:
   # How long a pod delays its stop while the quorum or a partition needs it.
   maxWaitSeconds: 86400
-  force: false # skips that wait, and the checks of readiness and listeners
+  force: false # skips that wait, and the checks of the listeners
   emptiedLogDirs: [] # directories without replicas, which config may drop from log.dirs
+
+# Lets a stopping pod read its StatefulSet, and the pods of the namespace. Without that, it takes a
+# lowered replicaCount for a restart.
+rbac:
+  create: true
+
+# Runs the pods without their nodes, for milena recover.
+recovery:
+  enabled: false
 
 updateStrategy:
   type: RollingUpdate # or OnDelete, to restart the pods yourself

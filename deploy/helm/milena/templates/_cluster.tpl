@@ -54,6 +54,11 @@ templates read those with parentheses and defaults.
 {{- end }}
 {{- end }}
 
+{{/* Empty while the release runs no nodes. */}}
+{{- define "milena.runs" -}}
+{{ if and (int .Values.replicaCount) (not (.Values.recovery).enabled) }}true{{ end }}
+{{- end }}
+
 {{/* Two controllers would be worse than one, because both would have to be up. */}}
 {{- define "milena.controllers" -}}
 {{- $three := or (.Values.dedicatedControllers).enabled (ge (int .Values.replicaCount) 3) }}

@@ -29,3 +29,10 @@ largest long is no float, and arrives as one more.
 {{- $units := dict "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 }}
 {{- printf "%.3f" (mulf (regexFind "^[0-9.]+([eE][0-9]+)?" $text) (get $units (regexFind "[A-Za-z]+$" $text) | default 1)) }}
 {{- end }}
+
+{{/* Labels or annotations, whose values must be strings. */}}
+{{- define "milena.strings" -}}
+{{- range $name, $value := . }}
+{{ quote $name }}: {{ toString $value | quote }}
+{{- end }}
+{{- end }}

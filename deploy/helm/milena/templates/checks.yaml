@@ -77,6 +77,10 @@
 {{- if and $heap (lt $bytes 33554432) }}
 {{- fail (printf "heap is %s, but a node needs at least 32m" $heap) }}
 {{- end }}
+{{- $limit := ((.resources).limits).memory }}
+{{- if and $limit (ge $bytes (include "milena.quantity" $limit | float64 | int64)) }}
+{{- fail (printf "heap is %s, so resources.limits.memory must be more than %s; three times the heap is a good start" $heap (include "milena.text" $limit)) }}
+{{- end }}
 {{- end }}
 
 {{- $installed := dict }}
@@ -94,8 +98,8 @@
 {{- fail (printf "The size of the volumes of %s must stay %s. See 'Enlarge the volumes' in docs/kubernetes.md" $name $claim.resources.requests.storage) }}
 {{- end }}
 {{- $ready := int (dig "status" "readyReplicas" 0 .) }}
-{{- if and $count (not ($.Values.upgrade).force) $ready (lt $ready (int .spec.replicas)) }}
-{{- fail (printf "Only %d of the %d pods of %s are ready, so restarting another could stop the cluster. Wait, or set upgrade.force=true" $ready (int .spec.replicas) $name) }}
+{{- if and (not (first .spec.template.spec.containers).lifecycle) $count (not ($.Values.upgrade).force) $ready (lt $ready (int .spec.replicas)) }}
+{{- fail (printf "Only %d of the %d pods of %s are ready, and those of a chart before 0.5 don't wait for each other. Wait, or set upgrade.force=true" $ready (int .spec.replicas) $name) }}
 {{- end }}
 {{- $isRunning = or $isRunning (gt (int (dig "status" "replicas" 0 .)) 0) }}
 {{- $isRolling = or $isRolling (lt (int (dig "status" "updatedReplicas" 0 .)) (int .spec.replicas)) }}

@@ -42,6 +42,9 @@ data:
     super.users=User:broker
     {{- end }}
     {{- include "milena.settings" (dict "prefix" "" "values" .Values.config) | trim | nindent 4 }}
+  {{- if (.Values.recovery).enabled }}
+  recovery: ""
+  {{- end }}
   # Runs in each pod, whose name ends in its index. A dedicated controller has an argument.
   start.sh: |
     set -eu
@@ -114,4 +117,12 @@ data:
       [ -z "${ZONE:-}" ] || echo "broker.rack=$ZONE"
       [ ! -f "$settings/secrets/server.properties" ] || cat "$settings/secrets/server.properties"
     } >"${TMPDIR:-/tmp}/server.properties"
-    exec "${MILENA_HOME:-/opt/milena}/bin/milena" start --config "${TMPDIR:-/tmp}/server.properties"
+    trap exit TERM
+    # A rollout would wait for its first node, which needs the others. So each starts by itself.
+    [ ! -e "$settings/recovery" ] || echo "The node does not start while recovery.enabled is set."
+    while [ -e "$settings/recovery" ]; do sleep 1; done
+    "${MILENA_HOME:-/opt/milena}/bin/milena" start --config "${TMPDIR:-/tmp}/server.properties" &
+    node=$!
+    # Kubernetes would give a hung JVM all of the time that the guard has not used.
+    trap 'kill $node; { sleep 60; kill -9 $node; } &' TERM
+    wait $node || wait $node # the signal interrupts the first

@@ -6,7 +6,7 @@
 {{- $jobs = append $jobs (dict "name" "drain" "hook" "pre-upgrade") }}
 {{- $jobs = append $jobs (dict "name" "unregister" "hook" "post-upgrade") }}
 {{- end }}
-{{- if and $count (.Values.sasl).enabled .Values.sasl.users }}
+{{- if and (include "milena.runs" .) (.Values.sasl).enabled .Values.sasl.users }}
 {{- $jobs = append $jobs (dict "name" "users" "hook" "post-install,post-upgrade") }}
 {{- end }}
 {{- $listener := get (include "milena.listeners" . | fromJson) (include "milena.interBroker" .) }}
@@ -32,6 +32,9 @@ spec:
     metadata:
       labels:
         {{- include "milena.jobSelector" . | nindent 8 }}
+        {{- include "milena.strings" .Values.podLabels | nindent 8 }}
+      annotations:
+        {{- include "milena.strings" .Values.podAnnotations | nindent 8 }}
     spec:
       restartPolicy: Never
       {{- include "milena.pod" . | nindent 6 }}

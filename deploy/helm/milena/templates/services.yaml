@@ -69,25 +69,6 @@ spec:
       port: {{ .Values.http.port }}
       targetPort: http
 {{- end }}
-{{- if and (int .Values.replicaCount) (not (.Values.upgrade).force) }}
----
-# Pods wait for a safe moment to stop only while this name resolves. A terminating pod gets no new
-# settings, so nothing else could tell it of an override or of the release's end.
-apiVersion: v1
-kind: Service
-metadata:
-  name: {{ include "milena.name" . }}-guard
-  labels:
-    {{- include "milena.labels" . | nindent 4 }}
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector:
-    {{- include "milena.selector" . | nindent 4 }}
-  ports:
-    - name: guard
-      port: {{ .Values.http.port }}
-{{- end }}
 {{- with .Values.listeners.external }}
 {{- if .enabled }}
 {{- if and (int $.Values.replicaCount) (ne (len .hosts) (int $.Values.replicaCount)) }}

@@ -36,9 +36,7 @@ spec:
     metadata:
       labels:
         {{- include "milena.labels" . | replace (include "milena.selector" .) $set.selector | nindent 8 }}
-        {{- range $name, $value := .Values.podLabels }}
-        {{ quote $name }}: {{ toString $value | quote }}
-        {{- end }}
+        {{- include "milena.strings" .Values.podLabels | nindent 8 }}
       annotations:
         # Changed settings restart the nodes one after another.
         checksum/config: {{ include (print $.Template.BasePath "/configmap.yaml") . | sha256sum }}
@@ -47,9 +45,7 @@ spec:
         prometheus.io/port: {{ .Values.http.port | quote }}
         prometheus.io/path: /metrics
         {{- end }}
-        {{- range $name, $value := .Values.podAnnotations }}
-        {{ quote $name }}: {{ toString $value | quote }}
-        {{- end }}
+        {{- include "milena.strings" .Values.podAnnotations | nindent 8 }}
     spec:
       # After the wait, a node moves its leaderships away and closes its logs, within 30 s.
       terminationGracePeriodSeconds: {{ add $waitSeconds 60 }}
@@ -79,8 +75,7 @@ spec:
         - name: milena
           {{- include "milena.image" . | nindent 10 }}
           command: ["sh", "/etc/milena/start.sh"{{ if $isDedicated }}, "dedicated"{{ end }}]
-          # Kubernetes stops a pod even if another is down, so the pod waits until it can be spared.
-          # The pause lets all pods pass if they are stopped together.
+          # The script is part of the pod, because a rollback may replace the ConfigMap.
           lifecycle:
             preStop:
               exec:
@@ -88,16 +83,14 @@ spec:
                   - sh
                   - -c
                   - |
-                    end=$(($(date +%s) + {{ $waitSeconds }}))
-                    while why=$(wget -qO- -t 1 -T 10 --no-proxy --content-on-error http://127.0.0.1:{{ .Values.http.port }}/health/stoppable)
-                      [ "${why#no: }" != "$why" ] && [ "$(date +%s)" -lt "$end" ] &&
-                        nc -z -w 2 {{ include "milena.name" . }}-guard.{{ .Release.Namespace }}.svc {{ .Values.http.port }} 2>/dev/null
-                    do
-                      [ "$why" = "${said:-}" ] || echo "Not stopping yet: ${why#no: }" >/proc/1/fd/1
-                      said=$why
-                      sleep 1
-                    done
-                    sleep 3
+                    {{- .Files.Get "guard.sh" | trim | nindent 20 }}
+                  - guard.sh
+                  - {{ quote .Release.Namespace }}
+                  - {{ include "milena.name" . }}-guard
+                  - {{ quote .Values.http.port }}
+                  - {{ $set.selector | replace ": " "=" | replace "\"" "" | replace "\n" "," | quote }}
+                  - {{ ternary 1000 0 (eq $isDedicated 1) | quote }}
+                  - {{ quote $waitSeconds }}
           env:
             - name: MILENA_HEAP
               value: {{ include "milena.text" $set.heap | quote }}
@@ -147,6 +140,7 @@ spec:
             - name: external
               containerPort: {{ .Values.listeners.external.port }}
             {{- end }}
+          {{- if not (.Values.recovery).enabled }}
           # A node that recovers many logs, or waits for the other controllers, may take an hour.
           startupProbe:
             httpGet:
@@ -155,6 +149,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 720
+            terminationGracePeriodSeconds: 60
           livenessProbe:
             httpGet:
               path: /health/live
@@ -162,12 +157,14 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
+            terminationGracePeriodSeconds: 60
           readinessProbe:
             httpGet:
               path: /health/ready
               port: http
             periodSeconds: 5
             timeoutSeconds: 5
+          {{- end }}
           resources:
             {{- regexReplaceAll "(?m)^.*: null$" (toYaml $set.resources) "" | nindent 12 }}
           securityContext:
@@ -179,6 +176,9 @@ spec:
               mountPath: /tmp
             - name: config
               mountPath: /etc/milena
+            - name: guard
+              mountPath: /etc/milena/guard
+              readOnly: true
             {{- range $directory, $_ := include "milena.secrets" . | fromJson }}
             - name: {{ $directory }}
               mountPath: /etc/milena/{{ $directory }}
@@ -193,6 +193,10 @@ spec:
         - name: config
           configMap:
             name: {{ include "milena.name" . }}
+        - name: guard
+          secret:
+            secretName: {{ include "milena.name" . }}-guard
+            optional: true
         {{- range $directory, $secret := include "milena.secrets" . | fromJson }}
         - name: {{ $directory }}
           secret:

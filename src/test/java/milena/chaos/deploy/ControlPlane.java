@@ -25,6 +25,8 @@ final class ControlPlane implements AutoCloseable {
   /** Its place in the network. */
   static final int HOST = 1;
 
+  static final int PORT = 6443;
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path home;
@@ -71,6 +73,7 @@ final class ControlPlane implements AutoCloseable {
         "--tls-private-key-file=" + key,
         "--token-auth-file="
             + Files.writeString(home.resolve("tokens"), token + ",admin,1,system:masters\n"),
+        "--authorization-mode=RBAC",
         "--service-cluster-ip-range=10.78.0.0/24",
         "--service-account-key-file=" + key,
         "--service-account-signing-key-file=" + key,
@@ -84,7 +87,9 @@ final class ControlPlane implements AutoCloseable {
         "--kubeconfig=" + home.resolve("kubeconfig"),
         "--leader-elect=false",
         "--secure-port=0",
-        "--controllers=statefulset,job,serviceaccount,endpoint,disruption,garbagecollector,pvc-protection");
+        "--root-ca-file=" + certificate,
+        "--service-account-private-key-file=" + key,
+        "--controllers=statefulset,job,serviceaccount,serviceaccount-token,namespace,endpoint,disruption,garbagecollector,pvc-protection");
     kubectl.run("create", "namespace", "n");
     kubectl.run("label", "namespace", "n", "pod-security.kubernetes.io/enforce=restricted");
     Await.until("the controllers run", () -> !list("serviceaccounts").isEmpty());
@@ -98,7 +103,7 @@ final class ControlPlane implements AutoCloseable {
   }
 
   private String server() {
-    return "https://" + network.host(HOST) + ":6443";
+    return "https://" + network.host(HOST) + ":" + PORT;
   }
 
   /** kubectl or helm, for this cluster. */

@@ -11,8 +11,11 @@ import com.marcnuri.helm.LintResult;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Role;
+import io.kubernetes.client.openapi.models.V1RoleBinding;
 import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
+import io.kubernetes.client.openapi.models.V1ServiceAccount;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
 import java.io.IOException;
 import java.io.StringReader;
@@ -95,6 +98,9 @@ public class HelmChartTest extends JUnitSuite {
       case "PodDisruptionBudget" -> V1PodDisruptionBudget.validateJsonElement(json);
       case "NetworkPolicy" -> V1NetworkPolicy.validateJsonElement(json);
       case "Secret" -> V1Secret.validateJsonElement(json);
+      case "ServiceAccount" -> V1ServiceAccount.validateJsonElement(json);
+      case "Role" -> V1Role.validateJsonElement(json);
+      case "RoleBinding" -> V1RoleBinding.validateJsonElement(json);
 
       case "ServiceMonitor", "PrometheusRule" -> {} // the Prometheus operator's own
       default -> throw new AssertionError("Check this object, too: " + object);
@@ -227,6 +233,24 @@ public class HelmChartTest extends JUnitSuite {
   }
 
   @Test
+  public void aFailedProbeDoesNotGetTheGuardsTime() {
+    JsonNode node =
+        HelmChart.render().object("StatefulSet test-milena").at("/spec/template/spec/containers/0");
+    for (String probe : List.of("startupProbe", "livenessProbe")) {
+      assertEquals(probe, 60, node.get(probe).path("terminationGracePeriodSeconds").asInt());
+    }
+  }
+
+  @Test
+  public void anInstallerNeedsNoRightToCreateRoles() {
+    assertEquals(
+        List.of(),
+        HelmChart.render("rbac: {create: false}").objects().keySet().stream()
+            .filter(name -> name.matches("(Role|ServiceAccount|Secret).*"))
+            .toList());
+  }
+
+  @Test
   public void wrongValuesAreRejected() {
     for (String values :
         List.of(
@@ -234,6 +258,8 @@ public class HelmChartTest extends JUnitSuite {
             "replicas: 5",
             "heap: 3gb",
             "heap: 300",
+            "heap: 8g",
+            "dedicatedControllers: {enabled: true, heap: 1g}",
             "{listeners: {client: {protocol: SSL}}, extraEnvVars: [{name: TZ, value: UTC}]}",
             "listeners: {client: {protocol: SSL}}",
             "listeners: {client: {port: 9093}}",

@@ -40,6 +40,9 @@ public class KubernetesIT extends JUnitSuite {
   /** No producer waits this long unless a partition has lost its leader or its replicas. */
   private static final int NO_OUTAGE_SECONDS = 20;
 
+  /** The id of the node's process, for a shell in its pod. */
+  private static final String NODE = "$(pgrep -P 1 java)";
+
   private static Path store;
   private static Podman podman;
 
@@ -116,6 +119,10 @@ public class KubernetesIT extends JUnitSuite {
       awaitReplicas("__consumer_offsets", 3);
       producer.verify();
     }
+    assertTrue(
+        milena
+            .run("configs", "show", "topic", "__consumer_offsets", "--all")
+            .matches("(?s).*min\\.insync\\.replicas +2 .*"));
 
     assertEquals(List.of(0, 1, 2), voters());
     assertRejected("replicaCount must be at least 3", "replicaCount=2");
@@ -129,6 +136,112 @@ public class KubernetesIT extends JUnitSuite {
     kubectl.run("delete", "statefulset/a-milena", "--cascade=orphan");
     assertRejected("only the volumes' size may change", "tls.enabled=true");
     upgrade("persistence.size=200Gi");
+
+    kubectl.run("scale", "statefulset/a-milena", "--replicas=1");
+    awaitLogged("a-milena-1", "would not return, but is a controller");
+    awaitLogged("a-milena-2", "would not return, but is a controller");
+    milena.run("topics", "create", "meanwhile");
+    kubectl.run("delete", "namespace", "n", "--timeout=3m");
+  }
+
+  /** The library of {@link HelmChartTest} renders neither hooks nor notes. */
+  @Test
+  public void aReinstallationKeepsItsSecrets() {
+    Command install =
+        helm("tls.enabled=true", "sasl.enabled=true", "sasl.users={ann}", "replicaCount=0")
+            .with("install", "a", CHART);
+    String notes = install.run();
+    assertTrue(notes, notes.contains("tls.enabled does not protect the client listener"));
+    List<String> generated = List.of(secret("tls", "ca.crt"), secret("users", "ann"));
+    helm().run("uninstall", "a");
+    install.run();
+    assertEquals(generated, List.of(secret("tls", "ca.crt"), secret("users", "ann")));
+
+    String jobs =
+        helm("sasl.enabled=true", "sasl.users={ann}", "podLabels.a=1", "podAnnotations.b=2")
+            .run("template", "a", CHART, "--show-only=templates/jobs.yaml");
+    assertTrue(jobs, jobs.contains("\"a\": \"1\"") && jobs.contains("\"b\": \"2\""));
+  }
+
+  @Test
+  public void anAutomaticRollbackKeepsTheQuorum() throws Exception {
+    assumeTrue(Boolean.getBoolean("long"));
+    install(CHART, "replicaCount=1");
+    milena.run("topics", "create", "single");
+
+    try (SteadyProducer producer = produce("single", 120)) {
+      kubelet.unschedulable().add("a-milena-2");
+      Command.Result growth =
+          helm("replicaCount=3")
+              .attempt(
+                  "upgrade",
+                  "a",
+                  CHART,
+                  "--reuse-values",
+                  "--rollback-on-failure",
+                  "--timeout=60s");
+      assertNotEquals(growth.output(), 0, growth.exitCode());
+      awaitLogged("a-milena-1", "would not return, but is a controller");
+      awaitService();
+      assertEquals(List.of(0, 1), voters());
+      milena.run("topics", "create", "meanwhile");
+
+      kubelet.unschedulable().clear();
+      upgrade("replicaCount=3");
+      producer.verify();
+    }
+    assertEquals(List.of(0, 1, 2), voters());
+  }
+
+  @Test
+  public void podsGuardTheClusterWithoutHelm() throws Exception {
+    assumeTrue(Boolean.getBoolean("long"));
+    install(CHART, "replicaCount=4");
+    milena.run("topics", "create", "orders", "--partitions", 4);
+
+    try (SteadyProducer producer = produce("orders", NO_OUTAGE_SECONDS)) {
+      kubectl.run("scale", "statefulset/a-milena", "--replicas=3");
+      awaitLogged("a-milena-3", "would not return, but has replicas of");
+      milena.run("reassign", "drain", 3);
+      awaitRollout();
+
+      kubectl.run("delete", "pods", "--all", "--timeout=6m");
+      awaitRollout();
+      producer.verify();
+    }
+
+    inPod("a-milena-1").run("sh", "-c", "kill -STOP " + NODE);
+    kubectl.run("delete", "pod/a-milena-1", "--timeout=3m");
+    awaitRollout();
+    keepPending("a-milena-0");
+    kubectl.run("delete", "namespace", "n", "--timeout=3m");
+  }
+
+  /** The steps of docs/kubernetes.md. */
+  @Test
+  public void aClusterWithoutAQuorumIsRecovered() throws Exception {
+    assumeTrue(Boolean.getBoolean("long"));
+    install(CHART);
+    milena.run("topics", "create", "orders");
+    milena.run("produce", "orders", "before");
+    kubelet.unschedulable().add("a-milena-2");
+    kubectl.run("delete", "pvc/data-a-milena-2", "pod/a-milena-2");
+    inPod("a-milena-1")
+        .attempt("sh", "-c", "rm -r /var/lib/milena/data/__metadata.raft && kill -9 " + NODE);
+    kubelet.unschedulable().clear();
+
+    upgrade("recovery.enabled=true");
+    List<String> recover = List.of("milena", "recover", "--config", "/tmp/server.properties");
+    inPod("a-milena-1").run(recover, "--yes", "--prepare", "/tmp/1.json");
+    String inventory = inPod("a-milena-1").run("cat", "/tmp/1.json");
+    inPod("a-milena-0").run("sh", "-c", "printf %s \"$0\" >/tmp/1.json", inventory);
+    inPod("a-milena-0").run(recover, "--yes", "/tmp/1.json");
+    upgrade("recovery.enabled=false");
+
+    milena.run("cluster", "accept-rollback", "--yes");
+    awaitHealth();
+    assertEquals(List.of(0, 1, 2), voters());
+    assertTrue(milena.run("consume", "orders").contains("before"));
   }
 
   @Test
@@ -170,12 +283,15 @@ public class KubernetesIT extends JUnitSuite {
 
     try (SteadyProducer producer = produce("orders", NO_OUTAGE_SECONDS)) {
       keepPending("a-milena-0");
-      assertRejected("Only 2 of the 3 pods", RESTART + 1);
-      kubectl.run("rollout", "restart", "statefulset/a-milena");
+      helm(RESTART + 1).run("upgrade", "a", CHART, "--reuse-values");
       awaitLogged("a-milena-2", "Not stopping yet: the quorum needs this node");
       milena.run("topics", "create", "meanwhile", "--replication-factor", 2);
       kubelet.unschedulable().clear();
       awaitRollout();
+
+      helm("image.tag=mistyped").run("upgrade", "a", CHART, "--reuse-values");
+      awaitLogged("a-milena-2", "mistyped");
+      upgrade("image.tag=");
       producer.verify();
     }
 
@@ -287,10 +403,19 @@ public class KubernetesIT extends JUnitSuite {
     Await.until(
         "no pod is terminating", () -> api.list("pods").findValues("deletionTimestamp").isEmpty());
     if (!api.list("pods").isEmpty()) {
-      Await.until(
-          "the service has an address",
-          () -> Files.readString(kubelet.hosts()).contains(" a-milena.n.svc"));
+      awaitService();
     }
+  }
+
+  private void awaitService() {
+    Await.until(
+        "the service has an address",
+        () -> Files.readString(kubelet.hosts()).contains(" a-milena.n.svc"));
+  }
+
+  /** Stands in for kubectl exec. */
+  private Command inPod(String pod) {
+    return podman.command().with("exec", api.get("pods/" + pod).at("/metadata/uid").asText());
   }
 
   private void keepPending(String pod) {

@@ -1,6 +1,7 @@
 package milena.chaos.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -9,6 +10,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +75,12 @@ final class Pod {
       return false;
     } else if (!isRunning) {
       process = run().start(log());
+    } else {
+      for (JsonNode volume : spec.get("volumes")) {
+        if (volume.has("configMap")) {
+          prepare(volume);
+        }
+      }
     }
     report("Running", isReady());
     return true;
@@ -103,6 +111,8 @@ final class Pod {
             "--network=ns:" + machine.network.file(place),
             "--no-hosts",
             "--http-proxy=false",
+            "--env=KUBERNETES_SERVICE_HOST=" + machine.network.host(ControlPlane.HOST),
+            "--env=KUBERNETES_SERVICE_PORT=" + ControlPlane.PORT,
             "--user=" + security.get("runAsUser") + ":" + security.get("runAsGroup"),
             "--read-only",
             "--read-only-tmpfs=false",
@@ -147,11 +157,17 @@ final class Pod {
           volume.has("secret")
               ? "secrets/" + volume.at("/secret/secretName").asText()
               : "configmaps/" + volume.at("/configMap/name").asText();
-      for (Map.Entry<String, JsonNode> file : machine.api.get(source).path("data").properties()) {
+      JsonNode data = machine.api.get(source).path("data");
+      for (Map.Entry<String, JsonNode> file : data.properties()) {
         byte[] bytes = file.getValue().asText().getBytes(StandardCharsets.UTF_8);
-        Files.write(
-            directory.resolve(file.getKey()),
-            volume.has("secret") ? Base64.getDecoder().decode(bytes) : bytes);
+        Path next = directory.resolve(".next");
+        Files.write(next, volume.has("secret") ? Base64.getDecoder().decode(bytes) : bytes);
+        Files.move(next, directory.resolve(file.getKey()), StandardCopyOption.ATOMIC_MOVE);
+      }
+      for (File file : directory.toFile().listFiles(File::isFile)) {
+        if (!data.has(file.getName())) {
+          Files.delete(file.toPath());
+        }
       }
     }
     return directory;
@@ -176,7 +192,7 @@ final class Pod {
             .join();
       }
     }
-    return false;
+    return probe.isMissingNode();
   }
 
   private void report(String phase, boolean isReady) {
