@@ -135,7 +135,17 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
   }
 
   @Test
-  public void aFailedCheckpointDoesNotMakeAnAcceptedLossCountAgain() {
+  public void aCrashAfterAFailedCheckpointDoesNotMakeAnAcceptedLossCountAgain() {
+    electWithLossAndFailCheckpoint();
+    cluster.await("the failure", () -> !cluster.disk(1).failsNextOpen());
+    cluster.crash(1, 2);
+
+    cluster.start(1);
+
+    cluster.awaitLeader(1);
+  }
+
+  private void electWithLossAndFailCheckpoint() {
     cluster.create(2, Map.of());
     cluster.crash(2);
     cluster.write(1);
@@ -147,6 +157,11 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     assertEquals(1, cluster.awaitElectionByComparison());
     cluster.cutNetwork(2, 1);
     cluster.disk(1).failNextOpen();
+  }
+
+  @Test
+  public void aFailedCheckpointDoesNotMakeAnAcceptedLossCountAgain() {
+    electWithLossAndFailCheckpoint();
     cluster.awaitLeader(1);
     List<Entry> acknowledged = cluster.write(2);
     cluster.crash(1, 2);

@@ -162,6 +162,8 @@ final class ReplicaRecovery {
       UncheckedEnd.mark(open.directory(), logEnd); // remote storage may have what this log lacks
     }
     if (state.loss().isPresent()) {
+      // While the mark still shows that this loss is the accepted one, even after a crash.
+      saveHighWatermark(logEnd);
       alerts.leadsIncomplete(state, logEnd);
     } else if (evidence.isElectedWithLoss()) {
       alerts.leadsAfterLoss(image, logEnd);

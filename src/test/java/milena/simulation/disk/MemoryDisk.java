@@ -71,6 +71,10 @@ public final class MemoryDisk extends FileSystem {
     failsNextOpen = true;
   }
 
+  public boolean failsNextOpen() {
+    return failsNextOpen;
+  }
+
   /** Ends the faults that don't outlast a process. */
   public void unfreeze() {
     lastChange = NEVER;
