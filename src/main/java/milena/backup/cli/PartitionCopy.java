@@ -125,7 +125,9 @@ final class PartitionCopy implements Closeable {
     base = record.offset();
     epoch = epochOf(record);
     timestamps = record.timestampType();
-    batch = new BatchBuilder(Compression.lz4().build()).baseOffset(base).leaderEpoch(epoch);
+    // Every client reads gzip. KafkaJS needs a plugin for each other codec.
+    batch =
+        new BatchBuilder(Compression.gzip().level(1).build()).baseOffset(base).leaderEpoch(epoch);
     if (timestamps == TimestampType.LOG_APPEND_TIME) {
       batch.appendTime(record.timestamp());
     }

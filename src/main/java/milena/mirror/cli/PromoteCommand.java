@@ -113,17 +113,22 @@ final class PromoteCommand extends MirrorSubcommand {
   }
 
   private List<Difference> compare() {
-    List<Difference> differences = new ArrayList<>(busyPartitions());
-    if (differences.isEmpty()) {
+    MirrorReport report = report(source, topics, SOURCE_TIMEOUT_MS);
+    List<Difference> differences = new ArrayList<>(busyPartitions(report));
+    // The source may be gone when the command is repeated.
+    boolean isRepeated =
+        !report.sourceError().isEmpty()
+            && !report.partitions().isEmpty()
+            && report.partitions().stream().allMatch(each -> each.state() == State.PROMOTED);
+    if (differences.isEmpty() && !isRepeated) {
       differences.addAll(compare(source, topics, SOURCE_TIMEOUT_MS, false));
       // The comparison takes time, in which a producer may have written again.
-      differences.addAll(busyPartitions());
+      differences.addAll(busyPartitions(report(source, topics, SOURCE_TIMEOUT_MS)));
     }
     return differences;
   }
 
-  private List<Difference> busyPartitions() {
-    MirrorReport report = report(source, topics, SOURCE_TIMEOUT_MS);
+  private List<Difference> busyPartitions(MirrorReport report) {
     requireMatch(report);
     refusal =
         (report.partitions().stream().anyMatch(each -> each.state() == State.PROMOTED)

@@ -70,12 +70,6 @@ final class TopicComparison {
             name,
             "the source deleted records of %s before they were copied. The log names the offsets.");
       }
-      if (isRequested.test(name) && isExcluded.test(name) && !mirror.config().isPromoted()) {
-        found.add(
-            Kind.SETTING,
-            name,
-            "neither copied nor compared, because of --except: %s. Promote or delete the mirror.");
-      }
     }
     for (DeletedTopic deleted : DeletedTopic.all(image)) {
       if (deleted.isHeld()
@@ -97,6 +91,17 @@ final class TopicComparison {
       if (!text.isEmpty()) {
         unrelated.add(topic.name());
         found.add(Kind.TOPIC, topic.name(), text);
+      }
+    }
+    for (MirrorTopic mirror : source.topics(image)) {
+      String name = mirror.name();
+      if (isRequested.test(name) && isExcluded.test(name) && !mirror.config().isPromoted()) {
+        // While the source has the topic, a promotion would give up its newer records.
+        found.add(
+            Kind.SETTING,
+            queries.shows(name) ? Verdict.ACCEPTABLE : Verdict.NOTE,
+            name,
+            "neither copied nor compared, because of --except: %s. Promote or delete the mirror.");
       }
     }
     for (MirrorTopic mirror : mirrors()) {

@@ -332,8 +332,10 @@ public class MirrorComparisonIT extends JUnitSuite {
     from.commit("apart", at, 101);
     from.produce(kept, 0, 1);
 
-    to.mirror("wait", "apart", "--group", "apart").succeeded();
-    to.mirror("verify", "apart").printed("because of --except: apart.", "compared topics: 1 of");
+    String advice = "because of --except: apart.";
+    assertFails(1, advice, to.mirror("wait", "apart", "--group", "apart", "--timeout", "2"));
+    assertFails(1, advice, to.mirror("promote", "apart", "--all", "--timeout", "8"));
+    to.mirror("wait", "apart", "--group", "apart", "--yes").succeeded();
     remove("apart");
     assertEquals(100, to.end(at));
   }

@@ -80,6 +80,7 @@ public class MirroredGroupsIT extends JUnitSuite {
     MirrorCommandsIT.assertFails(
         1, "--force", to.mirror("promote", "lost", "--all", "--yes", "--timeout", "1s"));
     to.mirror("promote", "lost", "--all", "--force").succeeded();
+    to.mirror("promote", "lost", "--all").printed("It is unavailable");
     MirrorCommandsIT.assertFails(1, "cannot compare the clusters", to.mirror("end", "lost"));
     to.produce(at, 1000, 1010);
     source.startNode(1);
