@@ -1,6 +1,5 @@
 package milena.mirror.runtime;
 
-
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
