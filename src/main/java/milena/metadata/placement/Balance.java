@@ -283,7 +283,7 @@ final class Balance {
    * Moves one replica, and another of about its size back unless the counts and bytes allow the
    * first alone. Returns whether there were such replicas.
    */
-  private boolean trade(int from, int to, IntPredicate mayGo, IntPredicate mayCome, MoveGoal goal) {
+  boolean trade(int from, int to, IntPredicate mayGo, IntPredicate mayCome, MoveGoal goal) {
     LongPredicate keepsEven = shares.keepsEven(from, to);
     BitSet tried = new BitSet();
     while (true) {

@@ -1,6 +1,8 @@
 package milena.metadata.placement;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntToDoubleFunction;
@@ -19,6 +21,9 @@ public record ReplicaPlanner(List<PlanBroker> brokers, int maxDiskPercent) {
 
   private static final long NEGLIGIBLE_BYTES = 1 << 20;
   private static final long NEGLIGIBLE_BYTES_PER_SECOND = 10 << 10;
+
+  /** Each trade plans all leaders again, and more partitions leave enough choice without it. */
+  private static final int MAX_TRADED_PARTITIONS = 500;
 
   /** What a plan may change, besides placing the homeless replicas. */
   public enum Scope {
@@ -49,9 +54,17 @@ public record ReplicaPlanner(List<PlanBroker> brokers, int maxDiskPercent) {
                                 .toList()))
                 .toList();
     ReplicaLayout replicas = new ReplicaLayout(brokers, movable, NEGLIGIBLE_BYTES, null);
-    new Balance(replicas, maxDiskPercent).run();
+    Balance balance = new Balance(replicas, maxDiskPercent);
+    balance.run();
     List<PlanPartition> led = scope == Scope.NOTHING_ELSE ? movable : partitions;
     ReplicaLayout leaders = leaders(led, replicas);
+    for (int trades = 0;
+        trades < partitions.size()
+            && partitions.size() <= MAX_TRADED_PARTITIONS
+            && tradeLeaders(replicas, balance, leaders);
+        trades++) {
+      leaders = leaders(led, replicas);
+    }
     List<Assignment> plan = new ArrayList<>(partitions.size());
     for (int p = 0; p < partitions.size(); p++) {
       plan.add(
@@ -100,6 +113,36 @@ public record ReplicaPlanner(List<PlanBroker> brokers, int maxDiskPercent) {
         new ReplicaLayout(alike, leaderships, NEGLIGIBLE_BYTES_PER_SECOND, replicas);
     new Balance(leaders, maxDiskPercent).run();
     return leaders;
+  }
+
+  /**
+   * A broker leads too much if it has too many partitions with few replicas. It then trades an idle
+   * one for a partition that it only follows. Returns whether any broker did.
+   */
+  private static boolean tradeLeaders(
+      ReplicaLayout replicas, Balance balance, ReplicaLayout leaders) {
+    int[] led = leaders.counts;
+    List<Integer> order =
+        Arrays.stream(leaders.receivers).boxed().sorted(Comparator.comparing(b -> led[b])).toList();
+    for (int i = order.size() - 1; i > 0; i--) {
+      int busy = order.get(i);
+      for (int idle : order) {
+        if (led[busy] - led[idle] >= 2
+            && leaders.bytes[busy] == 0
+            && balance.trade(
+                busy,
+                idle,
+                p -> leaders.holders[p][0] == busy && replicas.weights[p] == 0,
+                p ->
+                    leaders.holders[p][0] != idle
+                        && leaders.holders[p][0] != busy
+                        && replicas.weights[p] == 0,
+                MoveGoal.LEADERS)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /**
