@@ -9,9 +9,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import milena.common.config.LogConfig;
+import milena.common.config.TestSettings;
+import milena.log.disk.DurableFiles;
 import milena.log.disk.LogFiles;
 import milena.log.disk.RunMark;
 import milena.power.Disk;
@@ -50,6 +53,34 @@ public final class MarkerStory {
       log.closeWithoutFlush();
     }
     recoverBehindItsEnd(disk);
+    deleteSegments(disk);
+  }
+
+  /** Retention runs before the log start offset is checkpointed. */
+  private static void deleteSegments(Disk disk) throws IOException {
+    disk.promise("another log", root -> {});
+    Path other = Files.createDirectory(disk.root().resolve("other"));
+    LogConfig fsynced =
+        TestSettings.topic(Map.of("flush.messages", "1", "internal.segment.bytes", "100"));
+    try (PartitionLog log = open(other, 0, fsynced)) {
+      for (String value : List.of("a", "b", "c")) {
+        log.append(TestBatches.plain(NOW, value), 0, AppendOrigin.CLIENT, NOW);
+        log.writeStaged();
+      }
+      log.flush(NOW);
+      disk.settle();
+      disk.promise(
+          "retention",
+          root -> {
+            try (PartitionLog recovered = open(root.resolve("other"), 0, fsynced)) {
+              assertEquals(List.of(), recovered.verdict().missing());
+            }
+          });
+      log.raiseLogStart(2);
+      log.cleanup().delete(log.cleanup().planRetention(NOW, 3, -1), NOW).erase();
+      DurableFiles.forceDirectory(log.directory());
+      log.closeWithoutFlush();
+    }
   }
 
   /** The log start offset has reached the disk, but the records before it have not. */
@@ -82,11 +113,15 @@ public final class MarkerStory {
   }
 
   private static PartitionLog open(Path root, long logStart) throws IOException {
+    return open(root, logStart, LogConfig.DEFAULT);
+  }
+
+  private static PartitionLog open(Path root, long logStart, LogConfig config) throws IOException {
     return PartitionLog.open(
         root.resolve("t-0"),
         new TopicPartition("t", 0),
         TieredLog.TOPIC,
-        LogConfig.DEFAULT,
+        config,
         new PartitionLog.OpenOptions(0, logStart, 0, false, Integer.MAX_VALUE),
         Optional.of(new ReplicaFacts(0, -1, 0, true, false)),
         NOW);
