@@ -1,7 +1,6 @@
 package milena.replication;
 
 import java.util.List;
-import milena.metadata.PartitionImage;
 
 /**
  * Holds a partition's replicas and ISR, as the controller has decided them.
@@ -19,14 +18,5 @@ public record ReplicaMembership(
   public ReplicaMembership {
     replicas = List.copyOf(replicas);
     inSync = List.copyOf(inSync);
-  }
-
-  public static ReplicaMembership of(PartitionImage partition) {
-    return new ReplicaMembership(
-        partition.partitionEpoch(),
-        partition.replicas(),
-        partition.reassignment().adding().size(),
-        partition.isr(),
-        !partition.elr().isEmpty());
   }
 }

@@ -126,7 +126,7 @@ final class LeaderRole extends ReplicaRole {
             host.brokerId(),
             new FollowersInImage(this),
             epoch,
-            ReplicaMembership.of(image),
+            members(),
             limits(),
             end,
             safeEnd,
@@ -141,6 +141,15 @@ final class LeaderRole extends ReplicaRole {
     if (safeEnd < end) {
       log.makeDurable();
     }
+  }
+
+  private ReplicaMembership members() {
+    return new ReplicaMembership(
+        image.partitionEpoch(),
+        image.replicas(),
+        image.reassignment().adding().size(),
+        image.isr(),
+        !image.elr().isEmpty());
   }
 
   private LeaderState.Limits limits() {
@@ -176,7 +185,7 @@ final class LeaderRole extends ReplicaRole {
     logIsrChange(decided);
     image = decided;
     int change = image.isr().size() - state.inSync().committed().size();
-    state.onDecided(ReplicaMembership.of(image), host.nowMs());
+    state.onDecided(members(), host.nowMs());
     if (change != 0) {
       counter.one(change < 0 ? ReplicaCount.ISR_SHRINKS : ReplicaCount.ISR_EXPANDS);
     }

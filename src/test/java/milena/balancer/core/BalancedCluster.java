@@ -288,7 +288,12 @@ final class BalancedCluster {
                 partition.leader(),
                 ALL_ALIVE,
                 partition.leaderEpoch(),
-                ReplicaMembership.of(partition),
+                new ReplicaMembership(
+                    0,
+                    partition.replicas(),
+                    partition.reassignment().adding().size(),
+                    partition.isr(),
+                    !partition.elr().isEmpty()),
                 new LeaderState.Limits(MIN_IN_SYNC, MINUTE_MS),
                 0,
                 0,
