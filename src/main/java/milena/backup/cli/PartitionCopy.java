@@ -25,6 +25,9 @@ import org.apache.kafka.common.utils.Utils;
 final class PartitionCopy implements Closeable {
   private static final int BATCH_BYTES = 1 << 19;
 
+  /** For a smaller batch, gzip costs more than it saves. */
+  private static final int COMPRESSED_BYTES_MIN = 512;
+
   private final PartitionLog log;
   private final TopicImage topic;
   private final BackupKey key;
@@ -125,9 +128,7 @@ final class PartitionCopy implements Closeable {
     base = record.offset();
     epoch = epochOf(record);
     timestamps = record.timestampType();
-    // Every client reads gzip. KafkaJS needs a plugin for each other codec.
-    batch =
-        new BatchBuilder(Compression.gzip().level(1).build()).baseOffset(base).leaderEpoch(epoch);
+    batch = new BatchBuilder(Compression.NONE).baseOffset(base).leaderEpoch(epoch);
     if (timestamps == TimestampType.LOG_APPEND_TIME) {
       batch.appendTime(record.timestamp());
     }
@@ -140,6 +141,10 @@ final class PartitionCopy implements Closeable {
   /** Writes the records so far. */
   void write() throws IOException {
     if (batch != null) {
+      if (batch.plainSizeInBytes() >= COMPRESSED_BYTES_MIN) {
+        // Every client reads gzip. KafkaJS needs a plugin for each other codec.
+        batch.compress(Compression.gzip().level(1).build());
+      }
       append(key.stored(batch.build(), topic));
       batch = null;
     }
