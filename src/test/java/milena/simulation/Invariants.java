@@ -246,7 +246,12 @@ final class Invariants {
     }
     List<Entry> missing =
         owed.values().stream()
-            .filter(each -> !leader.has(each) || each.offset() < leader.log().logStartOffset())
+            .filter(
+                each ->
+                    !leader.has(each)
+                        || each.offset() < leader.log().logStartOffset()
+                        || world.tiering != null
+                            && world.tiering.invariants.hasOtherRecordAt(leader, each))
             .toList();
     if (!missing.isEmpty()) {
       mustBeUnavoidable(leader, missing);

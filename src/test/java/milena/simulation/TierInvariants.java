@@ -178,6 +178,14 @@ final class TierInvariants {
         && (entry.offset() >= replica.log().localStartOffset() || !isStored(entry));
   }
 
+  /** A log that was recovered from remote storage may know no epochs that would tell this. */
+  boolean hasOtherRecordAt(ReplicaDriver leader, Entry entry) {
+    return !leader.hasOnDisk(entry)
+        && !isStored(entry)
+        && leader.log().epochs().epochOf(entry.offset()) < 0
+        && tiering.store.intact().stream().anyMatch(each -> covers(each, entry.offset()));
+  }
+
   /** After a wipe, the log still has the records that were uploaded before it. */
   void leadsWithout(ReplicaDriver leader, List<Entry> missing) {
     if (leader.log().sizeInBytes() == 0) {
