@@ -540,6 +540,27 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     assertEquals(Set.copyOf(lost), cluster.replica(2).files.setAside());
   }
 
+  @Test
+  public void anEligibleFollowerRecoversFromAnErrorWhileItRestartsItsLog() {
+    cluster.create(2, Map.of("min.insync.replicas", "2"));
+    cluster.write(2);
+    cluster.awaitUpkeep();
+    Snapshot older = cluster.snapshot(2, true);
+    cluster.write(3);
+    cluster.deleteRecordsBefore(4);
+    cluster.crash(2);
+    cluster.restoreDisk(older);
+    cluster.cutNetwork(2, 1);
+    cluster.start(2);
+    cluster.awaitUpkeep();
+    cluster.disk(2).failNextOpen();
+
+    cluster.healNetwork();
+
+    cluster.awaitIsr(1, 2);
+    assertEquals(cluster.records(1), cluster.records(2));
+  }
+
   private static List<Entry> concat(List<Entry> first, List<Entry> second) {
     return Stream.concat(first.stream(), second.stream()).toList();
   }

@@ -334,6 +334,7 @@ final class FollowerRole extends ReplicaRole {
             state.leader(),
             start.offset());
       }
+      state.onTruncated(0); // or an error in between would look like vanished files
       open.truncateFullyAndStartAt(start.offset());
       state.onStartedAt(start.offset());
     } else if (step instanceof StartBehind start) {
