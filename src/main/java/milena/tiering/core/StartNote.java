@@ -18,6 +18,10 @@ public record StartNote(long logStart, int leaderEpoch) {
     return logStart == Long.MAX_VALUE;
   }
 
+  boolean allowsDeleting(StoredSegment segment) {
+    return segment.leaderEpoch() <= leaderEpoch && segment.nextOffset() <= logStart;
+  }
+
   /** Whether this note's leader has left no record in a log with this history. */
   boolean isForeignTo(LeaderEpochs history) {
     return history.starts().stream().noneMatch(start -> start.epoch() == leaderEpoch);

@@ -148,8 +148,7 @@ public final class StoreContents {
   /** The chain for this log. While a listing has doubtful segments, the chain before it stays. */
   SegmentChain chain(LocalLog log) {
     if (listed && links == null && doubtful.isEmpty()) {
-      int emptied = emptiedEpoch();
-      links = new ChainBuilder(segments.all(), each -> reach(each, log, emptied));
+      links = new ChainBuilder(segments.all(), each -> reach(each, log));
       chainStart = -1;
     }
     long localStart = log.offsets().localStart();
@@ -163,20 +162,14 @@ public final class StoreContents {
   }
 
   /** A segment that an earlier leader may still delete counts only for what this disk lacks. */
-  private long reach(StoredSegment segment, LocalLog log, int emptiedEpoch) {
+  private long reach(StoredSegment segment, LocalLog log) {
     long reach = reaches.getOrDefault(segment, segment.baseOffset());
-    return segment.leaderEpoch() > emptiedEpoch
-        ? reach
-        : Math.min(reach, log.offsets().localStart());
-  }
-
-  /** The newest earlier epoch whose leader has begun to empty remote storage; -1 for none. */
-  private int emptiedEpoch() {
-    return notes.keySet().stream()
-        .filter(note -> note.isEmptying() && note.leaderEpoch() < leaderEpoch)
-        .mapToInt(StartNote::leaderEpoch)
-        .max()
-        .orElse(-1);
+    for (StartNote note : notes.keySet()) {
+      if (note.leaderEpoch() < leaderEpoch && note.allowsDeleting(segment)) {
+        return Math.min(reach, log.offsets().localStart());
+      }
+    }
+    return reach;
   }
 
   /** The highest log start that the notes give this log; -1 for none. */
@@ -189,20 +182,12 @@ public final class StoreContents {
   }
 
   /**
-   * A foreign note that lies past all that the two logs can share counts only for the records that
-   * its leader can delete.
+   * A foreign note doesn't say which records its leader had at these offsets, so it counts only for
+   * those that this disk lacks.
    */
-  private long notedStart(StartNote note, LocalLog log) {
+  private static long notedStart(StartNote note, LocalLog log) {
     long start = note.logStartIn(log.epochs());
-    if (start == note.logStart() || !note.isForeignTo(log.epochs())) {
-      return start;
-    }
-    long uploadedEnd =
-        segments().stream()
-            .filter(each -> each.leaderEpoch() <= note.leaderEpoch() && !each.isBridge())
-            .mapToLong(StoredSegment::nextOffset)
-            .reduce(log.offsets().localStart(), Math::max);
-    return Math.min(start, uploadedEnd);
+    return note.isForeignTo(log.epochs()) ? Math.min(start, log.offsets().localStart()) : start;
   }
 
   /** A note that says no more than this leader's own note of {@code noted}. */

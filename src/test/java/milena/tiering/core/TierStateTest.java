@@ -260,12 +260,22 @@ public class TierStateTest extends TierStateFixture {
   }
 
   @Test
-  public void aNotePastTheLogEndFromALeaderWithoutRecordsInThisLogDeletesOnlyUploadedRecords() {
+  public void aNoteFromALeaderWithoutRecordsInThisLogDeletesNoLocalRecord() {
+    store.notes.add(new StartNote(200, 2)); // leader 2 had other records at these offsets
+    PaperLeader later = new PaperLeader(store, 3, 0, FIRST, 40, 300);
+    later.run();
+    assertEquals(40, later.logStart);
+    assertFalse(later.state.hasGap());
+  }
+
+  @Test
+  public void segmentsThatALeaderOfAnotherHistoryMayDeleteAreUploadedAgain() {
     store.put(0, 100, 1, FIRST);
     store.notes.add(new StartNote(500, 2)); // leader 2 never had offsets 100 to 300 of this log
     PaperLeader later = new PaperLeader(store, 3, 0, FIRST, 0, 100, 300);
     later.run();
-    assertEquals(100, later.logStart);
+    assertEquals(0, later.logStart);
+    assertEquals("0-100@3", later.links());
   }
 
   @Test
