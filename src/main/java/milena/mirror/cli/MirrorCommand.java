@@ -85,8 +85,9 @@ public final class MirrorCommand extends ClusterCommandGroup {
     private String source;
 
     @Override
-    void execute() {
+    void execute() throws InterruptedException {
       change(MirrorChange.of(MirrorChange.Action.PAUSE, source, ""));
+      awaitSuspension(source, anyTopic -> true);
       tell("Paused the source '" + source + "'.", Map.of("paused", source));
     }
   }

@@ -84,7 +84,7 @@ final class MirrorStartCommand extends MirrorSubcommand {
   @Mixin private Confirmation confirmation;
 
   @Override
-  void execute() {
+  void execute() throws InterruptedException {
     MirrorOptions options =
         new MirrorOptions(
             pattern("--topics", topics),
@@ -101,6 +101,9 @@ final class MirrorStartCommand extends MirrorSubcommand {
                     MirrorChange.Action.START, source, "", options, confirmation.isGiven())));
     if (acceptsRetention) {
       remarks.addAll(change(MirrorChange.of(MirrorChange.Action.ACCEPT_RETENTION, source, "")));
+    }
+    if (!except.isEmpty()) {
+      awaitSuspension(source, options.exceptFilter());
     }
     MirrorReport report = report(source, MirrorQuery.ALL_TOPICS, MirrorQuery.BRIEF_TIMEOUT_MS);
     List<String> names =

@@ -86,7 +86,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
       state = promotionOffset < 0 ? State.PROMOTING : State.PROMOTED;
       end = promotionOffset < 0 ? end : promotionOffset;
       reason = config.stopped().containsKey(index) ? config.stopped().get(index).text() : "";
-    } else if (!suspension.isEmpty()) {
+    } else if (!suspension.isEmpty() && status == null) {
       state = State.WAITING;
       reason = suspension;
     } else if (status != null) {

@@ -327,8 +327,8 @@ public class MirrorComparisonIT extends JUnitSuite {
     TopicPartition kept = from.createTopic("apart-kept", 1, Map.of());
     TopicPartition at = mirrored("apart", Map.of());
     CLUSTERS.startMirror("apart", from, to, "--except", "apart");
-    to.awaitDescribed("apart", "excluded by --except");
     from.produce(at, 100, 101);
+    to.mirror("describe", "apart").printed("excluded by --except");
     from.commit("apart", at, 101);
     from.produce(kept, 0, 1);
 
@@ -524,7 +524,6 @@ public class MirrorComparisonIT extends JUnitSuite {
   public void aConsumerAheadOfTheCopyWaitsInsteadOfGoingBack() throws Exception {
     TopicPartition at = mirrored("ahead", Map.of());
     to.mirror("pause", "ahead").succeeded();
-    to.awaitDescribed("ahead", "paused. Run");
     from.produce(at, 100, 160);
     try (var consumer = to.consumer("auto.offset.reset", "none")) {
       consumer.assign(List.of(at));
