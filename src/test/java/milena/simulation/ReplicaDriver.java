@@ -153,7 +153,7 @@ final class ReplicaDriver {
     if (now.replicas().contains(id)) {
       hasFoundNoDirectory |= wasMissing;
       running = running == null ? new Mailbox() : running;
-      tell(new BecomeReplica("t", now, config, broker.process().directory, wasMissing));
+      tell(new BecomeReplica("t", shown(now), config, broker.process().directory, wasMissing));
     } else if (running != null) {
       isLeaving = true;
       tell(
@@ -161,6 +161,22 @@ final class ReplicaDriver {
               Permits.toDelete(name().topicId()),
               stopped -> world.happenings.in(0, broker.alive(() -> broker.process().reconcile()))));
     }
+  }
+
+  /** A leader that knows of eligible replicas commits nothing, whatever its own minimum is. */
+  private PartitionImage shown(PartitionImage decided) {
+    return world.bug != Bug.COMMIT_BELOW_THE_MINIMUM
+        ? decided
+        : new PartitionImage(
+            decided.replicas(),
+            decided.directories(),
+            decided.isr(),
+            List.of(),
+            decided.lastKnownLeader(),
+            decided.leader(),
+            decided.leaderEpoch(),
+            decided.partitionEpoch(),
+            decided.reassignment());
   }
 
   void tell(Command message) {
