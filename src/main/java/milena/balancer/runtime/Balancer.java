@@ -23,15 +23,18 @@ import milena.broker.controller.BalancerCommands.StepBalancer;
 import milena.broker.controller.Controller.AlterConfigs;
 import milena.broker.controller.Controller.ConfigsAltered;
 import milena.client.BrokerClient;
+import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
 import milena.kafka.api.ControllerClient;
+import milena.metadata.AlteredConfig;
 import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep;
 import milena.metadata.ClusterImage;
 import milena.metadata.ConfigChange;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Time;
 import org.slf4j.Logger;
@@ -170,16 +173,13 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     log(image, step.get());
     ControllerClient controller = setup.controller();
     List<ConfigChange> raised = BalancerRounds.raisedMinimums(image, config(image), step.get());
-    raised.forEach(
-        each ->
-            LOG.info(
-                "Raising min.insync.replicas of {}, which gets more replicas",
-                each.resource().name()));
     CompletionStage<?> prepared =
         raised.isEmpty()
             ? CompletableFuture.completedFuture(null)
-            : controller.<ConfigsAltered>ask(
-                STEP_TIMEOUT_MS, replyTo -> new AlterConfigs(raised, false, replyTo));
+            : controller
+                .<ConfigsAltered>ask(
+                    STEP_TIMEOUT_MS, replyTo -> new AlterConfigs(raised, false, replyTo))
+                .thenAccept(altered -> altered.resources().forEach(Balancer::onMinimumRaised));
     getContext()
         .pipeToSelf(
             prepared.thenCompose(
@@ -188,6 +188,19 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
                         STEP_TIMEOUT_MS, replyTo -> new StepBalancer(step.get(), replyTo))),
             (reply, failure) -> new Stepped(failure == null ? reply.sequence() : 0));
     return this;
+  }
+
+  /** A transient failure fails the step, which is then repeated. More replicas help in any case. */
+  private static void onMinimumRaised(AlteredConfig topic) {
+    Outcome outcome = topic.outcome();
+    String name = topic.resource().name();
+    if (outcome.ok()) {
+      LOG.info("Raised min.insync.replicas of {}, which gets more replicas", name);
+    } else if (outcome.toError().exception() instanceof RetriableException retriable) {
+      throw retriable;
+    } else {
+      LOG.warn("Cannot raise min.insync.replicas of {}: {}", name, outcome.message());
+    }
   }
 
   private static void log(ClusterImage image, BalancerStep step) {
