@@ -253,14 +253,21 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void append(Append append) throws IOException {
-    // Without new metadata, only the followers' fetches show that this replica still leads.
-    boolean needsFollowers = append.acks() == 1 && host.settings().isMetadataStalled();
-    stageOrReject(needsFollowers ? append.withAcksAll() : append);
+    stageOrReject(append.acks() == 1 && needsFollowers() ? append.withAcksAll() : append);
     if (stagedBytes >= WRITE_AT_BYTES || append.origin() instanceof AppendOrigin.Mirror) {
       write();
     } else if (pending.hasStaged()) {
       timers.write();
     }
+  }
+
+  /**
+   * Without new metadata, only the followers' fetches show that this replica still leads. A move
+   * replaces it without any failure, and must not cost the records that only it has.
+   */
+  private boolean needsFollowers() {
+    return host.settings().isMetadataStalled()
+        || image.reassignment().removing().contains(host.brokerId()) && state.hasEnoughInSync();
   }
 
   /**

@@ -31,6 +31,7 @@ import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.group.sharemembers.ShareAssignor.Reader;
+import milena.it.fixture.Await;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
@@ -64,6 +65,22 @@ public class PartitionReplicaTest extends ReplicaFixture {
     }
     assertEquals(List.of("a1", "b1", "a-1", "b-1", "a0", "b0"), values(node.view(0), 0));
     assertEquals(List.of("b-1", "a0", "b0"), values(node.view(0), 3).subList(1, 4));
+  }
+
+  @Test
+  public void aLeaderThatIsMovedAwayAcknowledgesNothingThatItsSuccessorLacks() {
+    ActorRef<Command> leader = node.leader(0, DEFAULT);
+    List<Integer> both = List.of(1, 2);
+    List<Uuid> directories = List.of(Uuid.ZERO_UUID, Uuid.ZERO_UUID);
+    var move = new PartitionImage.Reassignment(List.of(2), List.of(1));
+    leader.tell(
+        become(new PartitionImage(both, directories, both, List.of(), 1, 1, 0, 1, move), DEFAULT));
+
+    Response response = node.append(leader, 1, node.batch("a"));
+    Await.until("the record is written", () -> node.view(0).log().logEndOffset() == 1);
+    leader.tell(become(Replicas.image(1, 2, 2, both, 2), DEFAULT));
+
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, response.await().error());
   }
 
   @Test
