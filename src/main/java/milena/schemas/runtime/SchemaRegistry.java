@@ -171,16 +171,20 @@ public final class SchemaRegistry {
             failure -> {
               RegistryError error = RegistryFailures.of(failure);
               if (error.code() != RegistryError.NO_LEADER
-                  || deadlineNanos - System.nanoTime() < 0) {
+                  && error.code() != RegistryError.TIMED_OUT) {
                 throw error;
               }
+              boolean mayRepeat =
+                  error.code() == RegistryError.NO_LEADER && deadlineNanos - System.nanoTime() >= 0;
               return knownRegistration(change)
                   .exceptionallyCompose(
                       unknown ->
-                          Patterns.after(
-                              RegistryContext.RETRY_DELAY,
-                              context.system(),
-                              () -> send(change, deadlineNanos)));
+                          mayRepeat
+                              ? Patterns.after(
+                                  RegistryContext.RETRY_DELAY,
+                                  context.system(),
+                                  () -> send(change, deadlineNanos))
+                              : CompletableFuture.failedFuture(error));
             });
   }
 

@@ -113,6 +113,42 @@ public class RegistryFaultsIT extends JUnitSuite {
     nodes.values().forEach(this::assertHasAll);
   }
 
+  @Test
+  public void aKnownSchemaIsRegisteredAlsoWhileTheLeaderFallsSilent() throws Exception {
+    int leader = leaderOfFullIsr();
+    RegistryNode survivor = nodes.get(1 + leader % 3);
+    int id = survivor.register("known", "Known");
+    survivor.assertHas(id, "Known");
+    List<Thread> clients =
+        IntStream.range(0, 8)
+            .mapToObj(i -> Threads.start("client-" + i, () -> repeatRegistration(survivor, id)))
+            .toList();
+    Await.until("clients register", () -> attempts.get() > CLIENTS || !failures.isEmpty());
+
+    cluster.pauseNode(leader);
+    survivor.register("new", "New");
+
+    isOver = true;
+    for (Thread client : clients) {
+      client.join();
+    }
+    cluster.healNode(leader);
+    assertEquals(List.of(), List.copyOf(failures));
+  }
+
+  private void repeatRegistration(RegistryNode node, int id) {
+    try {
+      while (!isOver) {
+        JsonNode response =
+            node.sendOnce("POST", "/subjects/known/versions", Map.of("schema", schema("Known")));
+        assertEquals(response.toString(), id, response.path("id").asInt());
+        attempts.incrementAndGet();
+      }
+    } catch (IOException | InterruptedException | AssertionError e) {
+      failures.add(e);
+    }
+  }
+
   private void assertHasAll(RegistryNode node) {
     assertEquals(
         "only a fresh image gives a 404", 40401, errorOf(node.get("/subjects/none/versions")));
