@@ -35,7 +35,7 @@ public record MirrorOptions(
     return topicFilter(topics).and(exceptFilter().negate());
   }
 
-  /** Selects the topics that are not copied, even if they have a mirror. */
+  /** Selects the topics that get no mirror, and whose absence is no difference. */
   public Predicate<String> exceptFilter() {
     return filter(except);
   }

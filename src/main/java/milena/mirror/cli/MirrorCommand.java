@@ -7,7 +7,9 @@ import milena.cli.client.Confirmation;
 import milena.mirror.api.MirrorChange;
 import milena.mirror.api.MirrorQuery;
 import milena.mirror.core.Difference;
+import milena.mirror.core.Differences;
 import milena.mirror.core.MirrorReport;
+import milena.mirror.core.MirrorReport.State;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -87,8 +89,21 @@ public final class MirrorCommand extends ClusterCommandGroup {
     @Override
     void execute() throws InterruptedException {
       change(MirrorChange.of(MirrorChange.Action.PAUSE, source, ""));
-      awaitSuspension(source, anyTopic -> true);
+      await(this::stillCopying, false, () -> "The pause is stored, but %s");
       tell("Paused the source '" + source + "'.", Map.of("paused", source));
+    }
+
+    private List<Difference> stillCopying() {
+      Differences found = new Differences();
+      report(source, MirrorQuery.ALL_TOPICS, 0).partitions().stream()
+          .filter(each -> each.state() == State.CHECKING || each.state() == State.FOLLOWING)
+          .forEach(
+              each ->
+                  found.add(
+                      Difference.Kind.UNKNOWN,
+                      each.name(),
+                      "the leaders of %s still copy records."));
+      return found.list();
     }
   }
 

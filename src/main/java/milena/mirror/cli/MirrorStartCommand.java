@@ -84,7 +84,7 @@ final class MirrorStartCommand extends MirrorSubcommand {
   @Mixin private Confirmation confirmation;
 
   @Override
-  void execute() throws InterruptedException {
+  void execute() {
     MirrorOptions options =
         new MirrorOptions(
             pattern("--topics", topics),
@@ -101,9 +101,6 @@ final class MirrorStartCommand extends MirrorSubcommand {
                     MirrorChange.Action.START, source, "", options, confirmation.isGiven())));
     if (acceptsRetention) {
       remarks.addAll(change(MirrorChange.of(MirrorChange.Action.ACCEPT_RETENTION, source, "")));
-    }
-    if (!except.isEmpty()) {
-      awaitSuspension(source, options.exceptFilter());
     }
     MirrorReport report = report(source, MirrorQuery.ALL_TOPICS, MirrorQuery.BRIEF_TIMEOUT_MS);
     List<String> names =

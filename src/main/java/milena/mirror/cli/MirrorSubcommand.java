@@ -1,7 +1,6 @@
 package milena.mirror.cli;
 
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import milena.cli.client.ClientCommand;
@@ -145,19 +144,6 @@ abstract class MirrorSubcommand extends ClientCommand {
       }
       Thread.sleep(POLL_MS);
     }
-  }
-
-  /** Waits until the leaders have stopped copying these topics, some time after the change. */
-  final void awaitSuspension(String source, Predicate<String> topics) throws InterruptedException {
-    await(
-        () ->
-            report(source, MirrorQuery.ALL_TOPICS, 0).partitions().stream()
-                .filter(each -> each.copies() && topics.test(each.topic()))
-                .limit(1)
-                .map(each -> new Difference(Difference.Kind.UNKNOWN, each.name().toString()))
-                .toList(),
-        false,
-        () -> "The change is stored, but the leader of %s still copies records.");
   }
 
   /** Returns an option's pattern, or throws a usage error if it is invalid. */

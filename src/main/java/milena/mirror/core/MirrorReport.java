@@ -99,10 +99,6 @@ public record MirrorReport(
           sourceStart);
     }
 
-    public boolean copies() {
-      return state == State.CHECKING || state == State.FOLLOWING;
-    }
-
     /** Whether the source still has records that were deleted here, after a promotion. */
     public boolean startsLate() {
       return (state == State.FOLLOWING || state == State.PROMOTED)

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionView;
@@ -40,12 +39,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
     Map<TopicPartition, MirrorStatus> statuses = running.status();
     List<CompletableFuture<Partition>> described = new ArrayList<>();
     MirrorSource source = MirrorSource.require(image, query.source());
-    Predicate<String> isExcluded = source.options().exceptFilter();
     for (MirrorTopic mirror : source.topics(image, query.subject())) {
-      String suspension =
-          isExcluded.test(mirror.name())
-              ? "excluded by --except"
-              : source.policy().isPaused() ? "paused" : "";
       context
           .led(mirror.topic())
           .forEach(
@@ -55,7 +49,7 @@ record LedMirrors(MirrorContext context, RunningSource running) {
                           mirror.config(),
                           replica,
                           statuses.get(replica.view().name()),
-                          suspension,
+                          source.policy().isPaused(),
                           query.showsLosses())));
     }
     return described.stream().map(MirrorResponses::await).toList();
@@ -63,13 +57,12 @@ record LedMirrors(MirrorContext context, RunningSource running) {
 
   /**
    * @param status null if the fetchers have not found the partition yet, or no longer copy it
-   * @param suspension why the operator has stopped the copying; otherwise empty
    */
   private CompletableFuture<Partition> describe(
       MirrorConfig config,
       PartitionHandle replica,
       MirrorStatus status,
-      String suspension,
+      boolean isPaused,
       boolean readsLastRecord) {
     PartitionView view = replica.view();
     int index = view.id().partition();
@@ -86,9 +79,9 @@ record LedMirrors(MirrorContext context, RunningSource running) {
       state = promotionOffset < 0 ? State.PROMOTING : State.PROMOTED;
       end = promotionOffset < 0 ? end : promotionOffset;
       reason = config.stopped().containsKey(index) ? config.stopped().get(index).text() : "";
-    } else if (!suspension.isEmpty() && status == null) {
+    } else if (isPaused && status == null) {
       state = State.WAITING;
-      reason = suspension;
+      reason = "paused";
     } else if (status != null) {
       state = State.valueOf(status.state().name());
       reason = status.reason();

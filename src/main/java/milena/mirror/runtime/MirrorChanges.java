@@ -14,6 +14,7 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.MirrorOptions;
 import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.MirrorSource;
+import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;
 import milena.mirror.api.MirrorChange;
 import milena.mirror.runtime.source.SourceClient;
@@ -107,6 +108,17 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
     List<String> remarks = new ArrayList<>();
     if (copiedAcls && !options.acls()) {
       remarks.add("ACLs are no longer copied. To resume that, repeat the command with --acls.");
+    }
+    List<String> excluded =
+        MirrorSource.find(context.image(), name).stream()
+            .flatMap(source -> source.topics(context.image(), options.except()).stream())
+            .filter(mirror -> !mirror.config().isPromoted())
+            .map(MirrorTopic::name)
+            .toList();
+    if (!excluded.isEmpty()) {
+      remarks.add(
+          "Despite --except, these topics stay mirrors until you promote or delete them: %s."
+              .formatted(Amounts.firstOf(excluded)));
     }
     if (hadProducers) {
       remarks.add(

@@ -27,6 +27,7 @@ import milena.mirror.core.MirrorReport.Partition;
 import milena.mirror.core.MirrorReport.State;
 import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
+import milena.mirror.runtime.source.SourceRecords;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -171,11 +172,9 @@ final class MirrorReconciler {
     List<SourceTopic> all = queries.topics();
 
     Predicate<String> isMissing = source.missingIn(image);
-    Predicate<String> isExcluded = source.options().exceptFilter();
     List<SourceTopic> followed =
         queries.withSettings(
             all.stream()
-                .filter(topic -> !isExcluded.test(topic.name()))
                 .filter(
                     topic ->
                         source
@@ -310,8 +309,11 @@ final class MirrorReconciler {
       if (!report.sourceError().isEmpty()) {
         return;
       }
-      report.partitions().stream()
-          .filter(each -> each.state() == State.PROMOTED && topics.includes(each.topic()))
+      List<Partition> promoted =
+          report.partitions().stream()
+              .filter(each -> each.state() == State.PROMOTED && topics.includes(each.topic()))
+              .toList();
+      SourceRecords.withoutLateMarkers(client, promoted)
           .forEach(each -> topics.compareRecords(each, 0));
     }
     compared = found.list();

@@ -23,7 +23,6 @@ import milena.mirror.core.Difference.Verdict;
 import milena.mirror.core.Differences;
 import milena.mirror.core.MirrorReport;
 import milena.mirror.core.MirrorReport.Partition;
-import milena.mirror.core.MirrorReport.State;
 import milena.mirror.runtime.offsets.GroupDifferences;
 import milena.mirror.runtime.offsets.GroupProgress;
 import milena.mirror.runtime.offsets.OffsetCopier;
@@ -83,12 +82,12 @@ final class SourceComparison {
           SourceQueries queries =
               SourceQueries.open(
                   client, Math.min(query.sourceTimeoutMs(), MirrorResponses.TIMEOUT_MS));
+          topics.compareTopics(queries);
           attempt(
               Kind.UNKNOWN,
               Verdict.ACCEPTABLE,
               "groups",
               () -> groupCount = groups.compare(topics::includes, found));
-          topics.compareTopics(queries);
           compareVisibility(queries, query.subject(), true);
           var settings = new SettingsComparison(context, image, source, queries, found);
           attempt(
@@ -125,20 +124,23 @@ final class SourceComparison {
       throw Errors.INVALID_GROUP_ID.exception(
           "The offsets of this group are not copied. Repeat 'milena mirror start' with --groups that match it.");
     }
-    OffsetCopier copier = groups.copier(new GroupDifferences(found, any -> true, true));
+    // No waiting copies a commit in a topic that differs as a whole.
+    TopicComparison all = new TopicComparison(source, image, any -> true, new Differences());
+    OffsetCopier copier = groups.copier(new GroupDifferences(found, all::includes, true));
     Map<String, String> configs = new HashMap<>();
     attempt(
         Kind.UNKNOWN,
         Verdict.BLOCKING,
         "the group",
         () -> {
+          SourceQueries queries = SourceQueries.open(client, MirrorResponses.TIMEOUT_MS);
+          all.compareTopics(queries);
           copier.copyGroup(group);
           if (found.isBlocking()) {
             return;
           }
           groupCount = 1;
           configs.putAll(groups.overridesAtSource(Stream.of(group)).getOrDefault(group, Map.of()));
-          SourceQueries queries = SourceQueries.open(client, MirrorResponses.TIMEOUT_MS);
           TopicComparison topics =
               new TopicComparison(source, image, copier.topics()::contains, found);
           topics.compareTopics(queries);
@@ -205,22 +207,14 @@ final class SourceComparison {
 
   private void compareRecords(
       SourceQueries queries, TopicComparison topics, List<Partition> partitions) {
-    boolean hasLateRecords = false;
-    for (Partition each : partitions) {
+    for (Partition each : SourceRecords.withoutLateMarkers(client, partitions)) {
       long targetEnd = targetEnds.getOrDefault(each.name(), 0L);
-      if (each.state() == State.PROMOTED && each.missing() > 0 && each.reason().isEmpty()) {
-        // Markers and aborted records are no loss. One real loss settles the verdict.
-        hasLateRecords =
-            hasLateRecords
-                || SourceRecords.mayExist(client, each.name(), each.copiedEnd(), each.sourceEnd());
-        if (!hasLateRecords) {
-          continue;
-        }
-      }
       // A group that has moved waits for records that are still being copied.
       if (query.type() != MirrorQuery.Type.GROUP || !topics.isBehind(each, targetEnd)) {
         topics.compareRecords(each, targetEnd);
       }
+    }
+    for (Partition each : partitions) {
       if (each.startsLate()) {
         found.add(
             Kind.SKIPPED_OFFSETS,

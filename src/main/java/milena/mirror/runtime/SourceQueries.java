@@ -12,9 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import milena.common.TaggedField;
 import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
+import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;
 import milena.mirror.runtime.source.SourceClient;
 import milena.mirror.runtime.source.SourceLeader;
@@ -93,6 +95,24 @@ record SourceQueries(SourceClient client, MetadataResponse metadata) {
 
   boolean shows(String topic) {
     return metadata.data().topics().find(topic) != null;
+  }
+
+  /** Returns those of the names that the client may not describe, whether or not they exist. */
+  List<String> denied(Stream<String> names) {
+    List<String> unlisted = names.filter(name -> !shows(name)).distinct().toList();
+    return await(client.metadata(unlisted))
+        .topicsByError(Errors.TOPIC_AUTHORIZATION_FAILED)
+        .stream()
+        .sorted()
+        .toList();
+  }
+
+  /** Whether the topic is known to be gone or recreated, and not just hidden. */
+  boolean hasDeletedOriginalOf(MirrorTopic mirror) {
+    return shows(mirror.name())
+        ? topics().stream()
+            .anyMatch(each -> each.name().equals(mirror.name()) && !mirror.isCopyOf(each))
+        : denied(Stream.of(mirror.name())).isEmpty();
   }
 
   boolean isEncrypted(String topic) {

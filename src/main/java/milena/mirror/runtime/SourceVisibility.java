@@ -3,7 +3,7 @@ package milena.mirror.runtime;
 import static milena.mirror.runtime.source.MirrorResponses.await;
 
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -11,7 +11,6 @@ import milena.metadata.MirrorOptions;
 import milena.mirror.core.Difference.Kind;
 import milena.mirror.core.Difference.Verdict;
 import milena.mirror.core.Differences;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -20,6 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /**
@@ -41,16 +41,8 @@ record SourceVisibility(MirrorOptions options, SourceQueries queries, Difference
       deniedTopics(probesOf(options.topics())).forEach(this::addHiddenTopic);
     }
     try {
-      Predicate<String> isSelected = options.topicFilter().and(MirrorOptions.filter(requested));
       deniedTopics(
-              queries.acls().stream()
-                  .map(AclBinding::pattern)
-                  .filter(
-                      each -> each.resourceType() == ResourceType.TOPIC && !each.name().equals("*"))
-                  .map(
-                      each ->
-                          each.name() + (each.patternType() == PatternType.PREFIXED ? SUFFIX : ""))
-                  .filter(isSelected))
+              queries.acls().stream().flatMap(acl -> probeOf(acl.pattern(), requested).stream()))
           .forEach(this::addHiddenTopic);
     } catch (SecurityDisabledException hidesNothing) {
       return;
@@ -66,18 +58,27 @@ record SourceVisibility(MirrorOptions options, SourceQueries queries, Difference
     }
   }
 
+  /** A name that this ACL covers, if it may cover a selected topic. */
+  private Optional<String> probeOf(ResourcePattern covered, String requested) {
+    String name = covered.name();
+    if (covered.resourceType() != ResourceType.TOPIC || name.equals("*")) {
+      return Optional.empty();
+    }
+    return covered.patternType() == PatternType.PREFIXED
+        ? Optional.of(name + SUFFIX)
+            .filter(any -> mayExtend(options.topics(), name) && mayExtend(requested, name))
+        : Optional.of(name).filter(options.topicFilter().and(MirrorOptions.filter(requested)));
+  }
+
+  /** Whether a pattern may match names with this prefix that its own probes don't stand for. */
+  private static boolean mayExtend(String pattern, String prefix) {
+    return probesOf(pattern)
+        .filter(probe -> probe.endsWith(SUFFIX))
+        .anyMatch(probe -> prefix.startsWith(probe.replace(SUFFIX, "")));
+  }
+
   private List<String> deniedTopics(Stream<String> probes) {
-    List<String> names =
-        probes
-            .filter(options.exceptFilter().negate())
-            .filter(name -> !queries.shows(name))
-            .distinct()
-            .toList();
-    return await(queries.client().metadata(names))
-        .topicsByError(Errors.TOPIC_AUTHORIZATION_FAILED)
-        .stream()
-        .sorted()
-        .toList();
+    return queries.denied(probes.filter(options.exceptFilter().negate()));
   }
 
   private void addHiddenTopic(String probe) {

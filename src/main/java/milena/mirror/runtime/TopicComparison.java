@@ -22,7 +22,6 @@ final class TopicComparison {
   private final MirrorSource source;
   private final ClusterImage image;
   private final Predicate<String> isRequested;
-  private final Predicate<String> isExcluded;
   private final Differences found;
 
   /** The topics that differ as a whole, so that their offsets say nothing. */
@@ -36,7 +35,6 @@ final class TopicComparison {
     this.source = source;
     this.image = image;
     this.isRequested = isRequested;
-    this.isExcluded = source.options().exceptFilter();
     this.found = found;
   }
 
@@ -46,7 +44,7 @@ final class TopicComparison {
   }
 
   boolean includes(String topic) {
-    return isRequested.test(topic) && !isExcluded.test(topic) && !unrelated.contains(topic);
+    return isRequested.test(topic) && !unrelated.contains(topic);
   }
 
   /** Adds what this cluster's metadata shows; skipped offsets only from the given time on. */
@@ -93,19 +91,15 @@ final class TopicComparison {
         found.add(Kind.TOPIC, topic.name(), text);
       }
     }
-    for (MirrorTopic mirror : source.topics(image)) {
-      String name = mirror.name();
-      if (isRequested.test(name) && isExcluded.test(name) && !mirror.config().isPromoted()) {
-        // While the source has the topic, a promotion would give up its newer records.
+    Predicate<String> isExcluded = source.options().exceptFilter();
+    for (MirrorTopic mirror : mirrors()) {
+      if (isExcluded.test(mirror.name()) && queries.hasDeletedOriginalOf(mirror)) {
+        unrelated.add(mirror.name());
         found.add(
             Kind.SETTING,
-            queries.shows(name) ? Verdict.ACCEPTABLE : Verdict.NOTE,
-            name,
-            "neither copied nor compared, because of --except: %s. Promote or delete the mirror.");
-      }
-    }
-    for (MirrorTopic mirror : mirrors()) {
-      if (!queries.shows(mirror.name())) {
+            mirror.name(),
+            "deleted at the source, and not compared because of --except: %s.");
+      } else if (!queries.shows(mirror.name())) {
         unrelated.add(mirror.name());
         if (mirror.config().isPromoted()) {
           found.add(

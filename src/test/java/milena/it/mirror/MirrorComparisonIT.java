@@ -218,8 +218,25 @@ public class MirrorComparisonIT extends JUnitSuite {
     to.mirror("promote", "marked", "--all").succeeded();
     to.admin().deleteRecords(Map.of(at, RecordsToDelete.beforeOffset(4))).all().get();
 
+    try (var producer = from.producer("transactional.id", "marked")) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>(at.topic(), "key", "late")).get();
+      awaitHealthWarning(true);
+      producer.abortTransaction();
+    }
+    awaitHealthWarning(false);
+
     to.mirror("wait", "marked", "--group", "finished").succeeded();
     to.mirror("end", "marked").succeeded();
+  }
+
+  private static void awaitHealthWarning(boolean isShown) {
+    Await.until(
+        "health warns of late records: " + isShown,
+        () ->
+            to.mirror("describe", "marked").output().contains("past the promotion offset")
+                == isShown);
   }
 
   @Test
@@ -323,21 +340,29 @@ public class MirrorComparisonIT extends JUnitSuite {
   }
 
   @Test
-  public void exceptSetsAnExistingMirrorApart() throws Exception {
-    TopicPartition kept = from.createTopic("apart-kept", 1, Map.of());
+  public void exceptExcusesAMirrorOnlyAfterTheSourceHasDeletedItsTopic() throws Exception {
+    TopicPartition gone = from.createTopic("apart-gone", 1, Map.of());
+    from.produce(gone, 0, 5);
     TopicPartition at = mirrored("apart", Map.of());
-    CLUSTERS.startMirror("apart", from, to, "--except", "apart");
-    from.produce(at, 100, 101);
-    to.mirror("describe", "apart").printed("excluded by --except");
-    from.commit("apart", at, 101);
-    from.produce(kept, 0, 1);
+    to.awaitSameAs(from, gone);
+    from.admin().deleteTopics(List.of(gone.topic())).all().get();
+    awaitDifference("apart", "has deleted or hides apart-gone");
 
-    String advice = "because of --except: apart.";
-    assertFails(1, advice, to.mirror("wait", "apart", "--group", "apart", "--timeout", "2"));
-    assertFails(1, advice, to.mirror("promote", "apart", "--all", "--timeout", "8"));
-    to.mirror("wait", "apart", "--group", "apart", "--yes").succeeded();
-    remove("apart");
-    assertEquals(100, to.end(at));
+    to.mirror("start", "apart", "--topics", "apart.*", "--except", "apart.*")
+        .printed("stay mirrors until you promote or delete them: apart, apart-gone");
+    from.produce(at, 100, 101);
+    to.mirror("promote", "apart", "--all").printed("because of --except: apart-gone.");
+    assertEquals(101, to.end(at));
+    assertEquals(5, to.end(gone));
+
+    from.commit("apart", at, 60);
+    TopicPartition recreated = from.createTopic(gone.topic(), 1, Map.of());
+    from.produce(recreated, 0, 9);
+    from.commit("apart", recreated, 3);
+    to.mirror("wait", "apart", "--group", "apart").succeeded();
+    assertEquals(60, to.committed("apart", at));
+    assertEquals(-1, to.committed("apart", gone));
+    to.mirror("end", "apart").succeeded();
   }
 
   /** A cluster has at most 16 sources. */

@@ -82,6 +82,7 @@ public class MirrorSecurityIT extends JUnitSuite {
         .nodes(1)
         .sasl("root", SECRET + "root")
         .sasl("ann", SECRET + "ann")
+        .sasl("bob", SECRET + "bob")
         .config("sasl.enabled.mechanisms", "PLAIN,SCRAM-SHA-256")
         .config("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
         .config("super.users", "User:root");
@@ -297,6 +298,37 @@ public class MirrorSecurityIT extends JUnitSuite {
         1,
         "the source may keep",
         run(destination, "root", "mirror promote audit --all --timeout 8s"));
+  }
+
+  @Test
+  public void aHiddenTopicNeedsConsentWhateverThePatternsAre() throws Exception {
+    try (Admin admin = Admin.create(settings(source, "root"))) {
+      admin.createTopics(List.of(new NewTopic("eu-shop-prod", 1, (short) 1))).all().get();
+    }
+    allow(source, prefixed("eu-", AclPermissionType.ALLOW));
+    allow(source, acl("bob", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster"));
+    clusters.defineSource("eu", settings(source, "bob"));
+    String start = "mirror start eu --topics eu-.*-prod --groups=";
+    run(destination, "root", start).succeeded();
+    awaitOutput("mirror verify eu", "has all selected records");
+
+    allow(source, prefixed("eu-pay", AclPermissionType.DENY));
+    awaitOutput("mirror verify eu", "denies DESCRIBE on eu-pay*");
+    assertEquals(1, run(destination, "root", "mirror verify eu").exitCode());
+
+    allow(source, prefixed("eu-shop", AclPermissionType.DENY));
+    run(destination, "root", start + " --except eu-(pay|shop).*").succeeded();
+    assertFails(
+        1,
+        "has deleted or hides eu-shop-prod",
+        run(destination, "root", "mirror promote eu --all --timeout 3s"));
+    run(destination, "root", "mirror promote eu --all --yes").succeeded();
+  }
+
+  private static AclBinding prefixed(String topics, AclPermissionType permission) {
+    return new AclBinding(
+        new ResourcePattern(ResourceType.TOPIC, topics, PatternType.PREFIXED),
+        new AccessControlEntry("User:bob", "*", AclOperation.ALL, permission));
   }
 
   @Test

@@ -28,10 +28,6 @@ final class CopyableOffsets {
   private final CopyFailures failures;
   private final GroupDifferences found;
   private final Predicate<String> isMissingTopic;
-
-  /** Includes the mirrors that {@code --except} has left out since. */
-  private final Predicate<String> isMirror;
-
   private final Map<String, MirrorTopic> topics = new HashMap<>();
   private final Set<String> offered = new TreeSet<>();
 
@@ -54,8 +50,6 @@ final class CopyableOffsets {
     this.failures = failures;
     this.isMissingTopic = source.missingIn(image);
     source.topics(image).forEach(topic -> topics.put(topic.name(), topic));
-    this.isMirror = Set.copyOf(topics.keySet())::contains;
-    topics.keySet().removeIf(source.options().exceptFilter());
   }
 
   /** The source's mirrors, promoted or not, by name. */
@@ -81,7 +75,7 @@ final class CopyableOffsets {
   /** Limits a commit to the copied records. The comparison of topics explains a lasting lack. */
   OptionalLong offsetToStore(String group, TopicPartition at, long commit, CopiedEnds ends) {
     MirrorTopic topic = topics.get(at.topic());
-    if (isMirror.test(at.topic()) || source.options().topicFilter().test(at.topic())) {
+    if (topic != null || source.options().topicFilter().test(at.topic())) {
       offered.add(at.topic());
     }
     if (topic == null || topic.topic().partition(at.partition()) == null) {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionView;
@@ -54,7 +53,7 @@ public final class MirrorFetchers implements AutoCloseable {
   private final Map<PartitionHandle, MirroredPartition> partitions = new HashMap<>();
   private volatile List<Map.Entry<TopicPartition, MirrorStatus>> published = List.of();
   private ClusterImage image;
-  private Predicate<String> isSuspended = any -> false;
+  private boolean isPaused;
   private long deletionDelayMs;
   private boolean awaitsMetadata;
   private long scannedMs;
@@ -108,8 +107,7 @@ public final class MirrorFetchers implements AutoCloseable {
           .ifPresent(
               found -> {
                 budget.limit(found.options().bytesPerSecond());
-                isSuspended =
-                    found.policy().isPaused() ? any -> true : found.options().exceptFilter();
+                isPaused = found.policy().isPaused();
                 // A rollback may have lost a longer delay, a pause or a promotion.
                 deletionDelayMs =
                     VerifiedImage.of(image).isPresent()
@@ -144,7 +142,7 @@ public final class MirrorFetchers implements AutoCloseable {
   }
 
   private boolean isLedMirror(PartitionView view) {
-    if (!view.leading() || !view.isReadOnly() || isSuspended.test(view.name().topic())) {
+    if (isPaused || !view.leading() || !view.isReadOnly()) {
       return false;
     }
     MirrorConfig config = view.log().mirror().orElseThrow();

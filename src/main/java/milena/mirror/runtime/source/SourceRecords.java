@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import milena.mirror.core.MirrorReport.Partition;
+import milena.mirror.core.MirrorReport.State;
 import milena.record.AbortedTransaction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -15,6 +17,25 @@ import org.apache.kafka.common.requests.FetchResponse;
 /** Looks at the source's records. It blocks. */
 public final class SourceRecords {
   private SourceRecords() {}
+
+  /**
+   * Omits the promoted partitions that lack only markers and aborted records. The first real loss
+   * settles the verdict, so the later partitions are not read.
+   */
+  public static List<Partition> withoutLateMarkers(SourceClient client, List<Partition> all) {
+    List<Partition> kept = new ArrayList<>();
+    boolean hasLoss = false;
+    for (Partition each : all) {
+      boolean isShort =
+          each.state() == State.PROMOTED && each.missing() > 0 && each.reason().isEmpty();
+      hasLoss =
+          hasLoss || isShort && mayExist(client, each.name(), each.copiedEnd(), each.sourceEnd());
+      if (hasLoss || !isShort) {
+        kept.add(each);
+      }
+    }
+    return kept;
+  }
 
   /**
    * False only if one fetch shows nothing but aborted records and markers in this range of offsets.
