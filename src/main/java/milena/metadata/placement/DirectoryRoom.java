@@ -29,14 +29,18 @@ public record DirectoryRoom(long capacityBytes, long freeBytes, int replicas) {
    * one of the directories with the most room.
    *
    * @param directories not empty
+   * @param room called once for each directory, since another thread may measure it meanwhile
    * @param isCopy whether a reassignment adds the replica
    */
   public static <T> T choose(List<T> directories, Function<T, DirectoryRoom> room, boolean isCopy) {
-    double least = isCopy ? ofNextCopy(directories.stream().map(room).toList()) : 0;
-    return directories.stream()
-        .filter(each -> least <= 0 || room.apply(each).roomBytes() >= least)
-        .min(Comparator.comparing(room, Comparator.comparingDouble(DirectoryRoom::load)))
-        .orElseThrow();
+    List<DirectoryRoom> rooms = directories.stream().map(room).toList();
+    double least = isCopy ? ofNextCopy(rooms) : 0;
+    DirectoryRoom chosen =
+        rooms.stream()
+            .filter(each -> least <= 0 || each.roomBytes() >= least)
+            .min(Comparator.comparingDouble(DirectoryRoom::load))
+            .orElseThrow();
+    return directories.get(rooms.indexOf(chosen));
   }
 
   private double load() {

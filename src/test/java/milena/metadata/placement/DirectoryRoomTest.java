@@ -5,6 +5,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import milena.testing.SeedRule;
 import org.junit.Rule;
@@ -53,5 +54,16 @@ public class DirectoryRoomTest extends JUnitSuite {
       DirectoryRoom chosen = DirectoryRoom.choose(directories, each -> each, true);
       assertTrue(directories.toString(), expected <= 0 || chosen.roomBytes() >= expected);
     }
+  }
+
+  @Test
+  public void aDiskMayBeMeasuredAgainDuringTheChoice() {
+    AtomicLong freeGib = new AtomicLong(90);
+    assertEquals(
+        "only",
+        DirectoryRoom.choose(
+            List.of("only"),
+            any -> new DirectoryRoom(100 * GIB, freeGib.getAndDecrement() * GIB, 0),
+            true));
   }
 }
