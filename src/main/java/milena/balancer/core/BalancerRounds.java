@@ -109,8 +109,9 @@ public final class BalancerRounds {
       copyingMs = nowMs;
       recent.onStarted(start, nowMs);
     }
-    Set<Integer> gone =
+    Set<Integer> unfit =
         watch.downSince(nowMs - CANCEL_AFTER_SETTLINGS * Situation.settleMs(config));
+    unfit.addAll(situation.missingKeys().brokers());
     List<TopicIdPartition> cancels =
         state.moves().keySet().stream()
             .filter(
@@ -121,7 +122,7 @@ public final class BalancerRounds {
                 id ->
                     image.partition(id).reassignment().adding().stream()
                         .anyMatch(
-                            broker -> gone.contains(broker) || usage.of(broker).isNearlyFull(id)))
+                            broker -> unfit.contains(broker) || usage.of(broker).isNearlyFull(id)))
             .toList();
 
     boolean isIdle =

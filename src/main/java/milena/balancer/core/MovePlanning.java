@@ -228,6 +228,13 @@ final class MovePlanning {
       blockPoorSpreads(plan);
     }
     List<String> obstacles = obstacles();
+    MissingKeys missing = situation.missingKeys();
+    if (!missing.brokers().isEmpty()) {
+      obstacles.add(
+          0,
+          "Brokers %s get no replicas, because they lack the encryption keys %s. Update their key files."
+              .formatted(Amounts.firstOf(missing.brokers()), Amounts.firstOf(missing.names())));
+    }
     if (balances) {
       obstacles.addAll(fullDisks(brokers, plan));
     }

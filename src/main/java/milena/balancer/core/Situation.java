@@ -23,6 +23,7 @@ import org.apache.kafka.common.Uuid;
  *
  * @param receivers the brokers that may get replicas
  * @param withoutRoom those of them that can take no copy
+ * @param missingKeys the brokers that get none until they have these keys
  * @param leaving the brokers whose replicas must move: drained ones, and lost ones
  * @param mayBalance whether other replicas may move too
  * @param hold why it does less than it would; empty if nothing holds it back
@@ -32,6 +33,7 @@ record Situation(
     Set<Integer> active,
     Set<Integer> receivers,
     Set<Integer> withoutRoom,
+    MissingKeys missingKeys,
     Set<Integer> leaving,
     Set<Integer> draining,
     Map<Uuid, Integer> factors,
@@ -56,6 +58,8 @@ record Situation(
       boolean isDryRun) {
     BalancerState state = BalancerState.of(image);
     Set<Integer> receivers = new TreeSet<>(watch.active());
+    MissingKeys missingKeys = MissingKeys.of(image, watch.active());
+    receivers.removeAll(missingKeys.brokers());
     receivers.removeIf(
         id ->
             usage.of(id).capacityBytes() == 0
@@ -73,6 +77,7 @@ record Situation(
           watch.active(),
           receivers,
           withoutRoom,
+          missingKeys,
           Set.of(),
           Set.of(),
           Map.of(),
@@ -104,6 +109,7 @@ record Situation(
         watch.active(),
         receivers,
         withoutRoom,
+        missingKeys,
         leaving,
         state.draining(),
         factors,

@@ -215,7 +215,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     }
     for (TopicIdPartition id : step.cancels()) {
       LOG.info(
-          "Cancelling the move of {}-{}, because its new broker is down or nearly full",
+          "Cancelling the move of {}-{}, because a new broker is down, nearly full or lacks a key",
           image.topic(id.topicId()).name(),
           id.partition());
     }

@@ -19,6 +19,7 @@ import milena.balancer.core.DiskReport.Directory;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.BalancerChange;
 import milena.metadata.BalancerChange.Action;
 import milena.metadata.BalancerStep;
@@ -42,6 +43,7 @@ import milena.metadata.decision.Diagnosis.Finding;
 import milena.metadata.decision.Diagnosis.Subject;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.decision.InSyncDecisions;
+import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.Reassignments;
 import milena.metadata.placement.DirectoryRoom;
@@ -175,6 +177,11 @@ final class BalancedCluster {
   void grow(TopicIdPartition id, long bytes) {
     sizes.merge(id, bytes, Long::sum);
     image.partition(id).isr().forEach(broker -> copied.get(id).put(broker, sizes.get(id)));
+  }
+
+  /** Brings encryption into use, with these entries of {@link AnnouncedKeys} on the broker. */
+  void announceKeys(int id, Map<String, String> entries) {
+    commit(KeyDecisions.announce(image, id, entries, true));
   }
 
   void stop(int id) {

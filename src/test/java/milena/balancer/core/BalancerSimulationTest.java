@@ -15,8 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
+import milena.metadata.AnnouncedKeys;
 import milena.metadata.BalancerChange.Action;
 import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep.Start;
@@ -24,6 +26,7 @@ import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
+import milena.metadata.keys.StoredKeys;
 import milena.metadata.placement.MoveGoal;
 import milena.testing.Cases;
 import milena.testing.SeedRule;
@@ -64,6 +67,56 @@ public class BalancerSimulationTest extends JUnitSuite {
     cluster.sizes.keySet().stream()
         .map(cluster.image::partition)
         .forEach(each -> assertEquals((int) each.replicas().get(0), each.leader()));
+  }
+
+  @Test
+  public void aBrokerGetsNoReplicasWhileItLacksAKeyInUse() {
+    Map<String, String> stored =
+        StoredKeys.entries(
+            Map.of(), Map.of("aa", new TreeSet<>(Set.of("orders"))), Optional.empty());
+    for (Map<String, String> use : List.of(Map.of(AnnouncedKeys.DEFAULT, "shop"), stored)) {
+      BalancedCluster cluster = cluster(3);
+      Map<String, String> keys = new HashMap<>(use);
+      keys.putAll(Map.of("shop", "aa", "unused", "bb"));
+      List.of(1, 2, 3).forEach(id -> cluster.announceKeys(id, keys));
+      cluster.announceKeys(cluster.addBroker(1), Map.of("shop", "cc"));
+      cluster.run(10 * MINUTE_MS);
+      assertEquals(List.of(), cluster.started);
+      assertBlocked(
+          cluster, "Brokers 4 get no replicas, because they lack the encryption keys shop");
+
+      cluster.announceKeys(4, Map.of("shop", "aa"));
+      cluster.run(30 * MINUTE_MS);
+      assertEquals(27, cluster.replicasOn(4));
+      assertEquals(List.of(), cluster.status().obstacles());
+    }
+  }
+
+  @Test
+  public void aKeyThatIsErasedOrLostEverywhereStopsNoRebuild() {
+    BalancedCluster cluster = cluster(4);
+    cluster.announceKeys(1, Map.of(AnnouncedKeys.DEFAULT, "shop", "shop", "aa"));
+    List.of(2, 3).forEach(id -> cluster.announceKeys(id, Map.of(AnnouncedKeys.erased("aa"), "")));
+    cluster.announceKeys(4, Map.of(AnnouncedKeys.DEFAULT, "lost", "lost", "bb"));
+    cluster.stop(4);
+    cluster.run(30 * MINUTE_MS);
+    assertEquals(0, cluster.replicasOn(4));
+  }
+
+  @Test
+  public void aMoveIsCancelledIfItsNewBrokerLosesAKey() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 2, 0);
+    cluster.addTopic("orders", 1, 1, 1, () -> 300 * GIB);
+    List.of(1, 2)
+        .forEach(
+            id -> cluster.announceKeys(id, Map.of(AnnouncedKeys.DEFAULT, "shop", "shop", "aa")));
+    cluster.request(Action.DRAIN, List.of(1), List.of(), 0);
+    cluster.run(MINUTE_MS);
+    assertEquals(1, cluster.replicasOn(2));
+    cluster.announceKeys(2, Map.of());
+    cluster.run(10 * MINUTE_MS);
+    assertEquals(0, cluster.replicasOn(2));
+    assertBlocked(cluster, "lack the encryption keys");
   }
 
   @Test
