@@ -114,13 +114,10 @@ public final class BalancerRounds {
     unfit.addAll(situation.missingKeys().brokers());
     List<TopicIdPartition> cancels =
         state.moves().keySet().stream()
+            .filter(id -> starts.stream().noneMatch(start -> start.id().equals(id)))
             .filter(
                 id ->
-                    BalancerDecisions.mayCancel(image, state, id)
-                        && starts.stream().noneMatch(start -> start.id().equals(id)))
-            .filter(
-                id ->
-                    image.partition(id).reassignment().adding().stream()
+                    BalancerDecisions.cancellable(image, state, id).stream()
                         .anyMatch(
                             broker -> unfit.contains(broker) || usage.of(broker).isNearlyFull(id)))
             .toList();

@@ -55,9 +55,7 @@ final class RecentMoves {
     PartitionImage now = image.partition(id);
     List<Integer> wanted = now.replicasWanted();
     BalancerState.Move own = BalancerState.of(image).moves().get(id);
-    if (old.replicasWanted().containsAll(wanted)
-        || old.replicasBefore().containsAll(wanted)
-        || own != null && own.isOf(now)) {
+    if (old.replicas().containsAll(wanted) || own != null && own.isOf(now)) {
       return;
     }
     placedMs.put(id, nowMs);

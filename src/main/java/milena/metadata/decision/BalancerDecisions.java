@@ -1,7 +1,9 @@
 package milena.metadata.decision;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,10 +115,16 @@ public record BalancerDecisions(ElectionRules rules) {
     MetadataDelta delta = new MetadataDelta(image);
     BalancerState before = BalancerState.of(image);
     List<NewReplicas> wanted = new ArrayList<>();
-    step.cancels().stream()
-        .filter(id -> mayCancel(image, before, id))
-        .forEach(id -> wanted.add(replicas(image, id, Optional.empty())));
     PMap<TopicIdPartition, Move> moves = before.moves();
+    for (TopicIdPartition id : step.cancels()) {
+      if (!cancellable(image, before, id).isEmpty()) {
+        Optional<List<Integer>> rest = withCompleteCopies(image.partition(id));
+        wanted.add(replicas(image, id, rest));
+        if (rest.isPresent()) {
+          moves = moves.plus(id, new Move(moves.get(id).goal(), rest.get()));
+        }
+      }
+    }
     for (Start start : step.starts()) {
       if (mayStart(image, before, start)
           && moves.minus(start.id()).size() < BalancerState.MAX_MOVES) {
@@ -154,13 +162,43 @@ public record BalancerDecisions(ElectionRules rules) {
             .allMatch(broker -> broker != null && broker.active());
   }
 
-  /** Cancelling removes the added replicas, so none of them may be complete. */
-  public static boolean mayCancel(ClusterImage image, BalancerState state, TopicIdPartition id) {
+  /** The brokers whose copies a cancellation removes: those of its own move that are incomplete. */
+  public static List<Integer> cancellable(
+      ClusterImage image, BalancerState state, TopicIdPartition id) {
     PartitionImage partition = image.partition(id);
-    return partition != null
-        && partition.reassignment().isUnderWay()
-        && state.owns(id, partition)
-        && partition.reassignment().adding().stream().noneMatch(partition::isCandidate);
+    return partition == null || !state.owns(id, partition) ? List.of() : incomplete(partition);
+  }
+
+  private static List<Integer> incomplete(PartitionImage partition) {
+    return partition.reassignment().adding().stream()
+        .filter(broker -> !partition.isCandidate(broker))
+        .toList();
+  }
+
+  /**
+   * The wanted replicas after a cancellation; empty if the whole move is reverted. Complete copies
+   * stay, since writes may depend on them. A replica that was to be removed takes the place of each
+   * incomplete one.
+   */
+  private static Optional<List<Integer>> withCompleteCopies(PartitionImage partition) {
+    List<Integer> incomplete = incomplete(partition);
+    if (incomplete.equals(partition.reassignment().adding())) {
+      return Optional.empty();
+    }
+    Iterator<Integer> spared =
+        partition.reassignment().removing().stream()
+            .filter(broker -> !incomplete.contains(broker))
+            .sorted(Comparator.comparing(broker -> !partition.isr().contains(broker)))
+            .iterator();
+    List<Integer> brokers = new ArrayList<>();
+    for (int broker : partition.replicasWanted()) {
+      if (!incomplete.contains(broker)) {
+        brokers.add(broker);
+      } else if (spared.hasNext()) {
+        brokers.add(spared.next());
+      }
+    }
+    return Optional.of(List.copyOf(brokers));
   }
 
   private void electPreferred(MetadataDelta delta, Map<TopicIdPartition, Move> ended) {

@@ -52,6 +52,7 @@ import milena.replication.FollowerBrokers;
 import milena.replication.LeaderState;
 import milena.replication.ReplicaMembership;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Runs the balancer's rounds and the controller's decisions on simulated brokers, whose replicas
@@ -91,6 +92,9 @@ final class BalancedCluster {
 
   /** Into how many equal log directories a broker's capacity is split, if not one. */
   final Map<Integer, Integer> directoryCounts = new HashMap<>();
+
+  /** The brokers whose copies make no progress. */
+  final Set<Integer> stalled = new HashSet<>();
 
   final Map<TopicIdPartition, Long> sizes = new LinkedHashMap<>();
   final List<Start> started = new ArrayList<>();
@@ -182,6 +186,13 @@ final class BalancedCluster {
   /** Brings encryption into use, with these entries of {@link AnnouncedKeys} on the broker. */
   void announceKeys(int id, Map<String, String> entries) {
     commit(KeyDecisions.announce(image, id, entries, true));
+  }
+
+  void uncordon(int id) {
+    image =
+        image.apply(
+            new ConfigsReplaced(
+                new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id)), Map.of()));
   }
 
   void stop(int id) {
@@ -325,6 +336,9 @@ final class BalancedCluster {
       if (partition.hasLeader() && !isr.contains(broker) && follows(broker)) {
         if (!copied.get(id).containsKey(broker)) {
           place(id, broker, true);
+        }
+        if (stalled.contains(broker)) {
+          continue;
         }
         boolean grows = copied.get(id).get(broker) < sizes.get(id);
         long bytes =

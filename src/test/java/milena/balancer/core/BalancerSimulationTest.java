@@ -190,6 +190,67 @@ public class BalancerSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void aCopyIntoAFullDirectoryIsCancelledAlthoughOthersAreComplete() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 4, 0);
+    cluster.directoryCounts.put(4, 2);
+    cluster.addTopic("orders", 1, 1, 1, () -> 10 * GIB);
+    cluster.stalled.add(4);
+    cluster.request(Action.SET_FACTOR, List.of(), List.of("orders"), 4);
+    cluster.run(MINUTE_MS);
+    cluster.otherBytes.put(4, CAPACITY_BYTES / 2 - GIB);
+    cluster.run(MINUTE_MS);
+    cluster.stalled.clear();
+    cluster.run(MINUTE_MS);
+    assertEquals(Map.of(), cluster.directoriesOf(4).get(0).sizes());
+    assertEquals(4, cluster.image.topic("orders").partition(0).isr().size());
+    assertEquals(
+        "the complete copies are kept",
+        List.of(4),
+        cluster.started.get(cluster.started.size() - 1).added());
+  }
+
+  /** Cancelling all of it would leave one replica in sync, and stop the writes. */
+  @Test
+  public void aRebuildKeepsItsCompleteCopyWhenItsOtherNewBrokerDies() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 6, 0);
+    cluster.config =
+        new BalancerConfig(false, GIB, 15 * MINUTE_MS, 80, List.of(), Map.of(), Map.of());
+    cluster.addTopic("orders", 1, 3, 3, () -> 10 * GIB);
+    List.of(2, 3).forEach(cluster::stop);
+    cluster.stalled.addAll(List.of(4, 5, 6));
+    cluster.request(Action.DRAIN, List.of(2, 3), List.of(), 0);
+    cluster.run(MINUTE_MS);
+    int dying = cluster.started.get(0).added().get(0);
+    cluster.stalled.retainAll(List.of(dying));
+    cluster.run(MINUTE_MS);
+    cluster.stop(dying);
+    cluster.run(3 * MINUTE_MS);
+    assertEquals(3, cluster.image.topic("orders").partition(0).isr().size());
+    List.of(2, 3, dying).forEach(id -> assertEquals(0, cluster.replicasOn(id)));
+  }
+
+  @Test
+  public void aPartlyCancelledMoveKeepsTheFactorAndIsNotTakenForAnOperators() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 4, 0);
+    cluster.addTopic("orders", 1, 2, 2, () -> 10 * GIB);
+    cluster.stalled.add(4);
+    cluster.request(Action.DRAIN, List.of(1, 2), List.of(), 0);
+    cluster.run(MINUTE_MS);
+    cluster.stop(4);
+    cluster.run(3 * MINUTE_MS);
+    PartitionImage partition = cluster.image.topic("orders").partition(0);
+    assertTrue(partition.toString(), partition.isr().size() == 2 && partition.isr().contains(3));
+    assertEquals(0, cluster.replicasOn(4));
+
+    cluster.image.brokers().keySet().forEach(cluster::uncordon);
+    cluster.stalled.clear();
+    cluster.start(4);
+    cluster.addTopic("more", 42, 1, 1, () -> 10 * GIB);
+    cluster.run(30 * MINUTE_MS);
+    List.of(1, 2, 3, 4).forEach(id -> assertEquals(11, cluster.replicasOn(id), 1));
+  }
+
+  @Test
   public void withoutASpareBrokerALostOneKeepsItsReplicas() {
     BalancedCluster cluster = cluster(3);
     cluster.stop(2);
@@ -472,6 +533,7 @@ public class BalancerSimulationTest extends JUnitSuite {
       cluster.run(random.nextLong(random.nextInt(4) == 0 ? 20 * MINUTE_MS : MINUTE_MS));
     }
     cluster.unreliability = 0;
+    cluster.stalled.clear();
     cluster.request(Action.RESUME, List.of(), List.of(), 0);
     cluster.image.brokers().keySet().forEach(cluster::restore);
     cluster.image.brokers().keySet().forEach(cluster::start);
@@ -517,7 +579,7 @@ public class BalancerSimulationTest extends JUnitSuite {
   private static void injectFault(BalancedCluster cluster, int racks, int lost) {
     Random random = cluster.random;
     int broker = 1 + random.nextInt(cluster.image.brokers().size());
-    switch (random.nextInt(13)) {
+    switch (random.nextInt(14)) {
       case 0, 1 -> cluster.stop(broker);
       case 2, 3 -> cluster.start(broker);
       case 4 -> cluster.addBroker(racks);
@@ -536,6 +598,7 @@ public class BalancerSimulationTest extends JUnitSuite {
       case 9 -> cluster.addBroker(0);
       case 10 -> cluster.degrade(broker, random.nextBoolean() ? Cause.DISK_FULL : Cause.NETWORK);
       case 11 -> cluster.restore(broker);
+      case 12 -> cluster.stalled.add(broker);
       default -> cluster.request(Action.values()[random.nextInt(2)], List.of(), List.of(), 0);
     }
   }
