@@ -3,14 +3,18 @@ package milena.broker.reconciler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
 import milena.common.TopicIdPartition;
 import milena.log.disk.DiskSpace;
+import milena.metadata.BalancerState;
+import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.placement.DirectoryRoom;
 import org.apache.kafka.common.TopicPartition;
@@ -27,6 +31,11 @@ final class DirectoryChoice {
   private final PartitionsOnDisk found;
   private final Map<TopicPartition, ReplicaDirectory> preferred = new HashMap<>();
 
+  /** The running copies that it has placed. */
+  private final Map<ReplicaDirectory, Set<TopicIdPartition>> copies = new HashMap<>();
+
+  private ClusterImage image = ClusterImage.EMPTY;
+
   DirectoryChoice(List<ReplicaDirectory> directories, ReplicaHost host) {
     this.brokerId = host.brokerId();
     this.directories = directories;
@@ -35,6 +44,19 @@ final class DirectoryChoice {
 
   PartitionsOnDisk onDisk() {
     return found;
+  }
+
+  /** Call it before choosing directories for the image's new replicas. */
+  void onImage(ClusterImage now) {
+    image = now;
+    copies.values().forEach(ids -> ids.removeIf(id -> !isCopying(id)));
+  }
+
+  private boolean isCopying(TopicIdPartition id) {
+    PartitionImage partition = image.partition(id);
+    return partition != null
+        && partition.reassignment().adding().contains(brokerId)
+        && !partition.isr().contains(brokerId);
   }
 
   /** Remembers the directory that an operator chose for a replica that may come. */
@@ -81,10 +103,26 @@ final class DirectoryChoice {
     List<ReplicaDirectory> allowed = avoiding(online, each -> cordoned.contains(each.path()));
     List<ReplicaDirectory> usable =
         avoiding(allowed, each -> each.space().isFull() || degraded.test(each));
+    return usable.isEmpty() ? Optional.empty() : Optional.of(byRoom(usable, id, partition));
+  }
+
+  /**
+   * The balancer knows the sizes of its copies, and starts only what fits into the directory with
+   * the most room. An operator's may be of any size, so they share the room.
+   */
+  private ReplicaDirectory byRoom(
+      List<ReplicaDirectory> usable, TopicIdPartition id, PartitionImage partition) {
     boolean isCopy = partition.reassignment().adding().contains(brokerId);
-    return usable.isEmpty()
-        ? Optional.empty()
-        : Optional.of(DirectoryRoom.choose(usable, DirectoryChoice::room, isCopy));
+    boolean isManual = isCopy && !BalancerState.of(image).owns(id, partition);
+    ReplicaDirectory chosen =
+        DirectoryRoom.choose(
+            usable,
+            each -> room(each, isManual ? copies.getOrDefault(each, Set.of()).size() : 0),
+            isCopy);
+    if (isCopying(id)) {
+      copies.computeIfAbsent(chosen, any -> new HashSet<>()).add(id);
+    }
+    return chosen;
   }
 
   private static List<ReplicaDirectory> avoiding(
@@ -93,9 +131,9 @@ final class DirectoryChoice {
     return others.isEmpty() ? all : others;
   }
 
-  private static DirectoryRoom room(ReplicaDirectory directory) {
+  private static DirectoryRoom room(ReplicaDirectory directory, int copies) {
     DiskSpace.Usage usage = directory.space().usage().orElse(new DiskSpace.Usage(0, 0));
-    return new DirectoryRoom(usage.totalBytes(), usage.freeBytes(), directory.replicas());
+    return new DirectoryRoom(usage.totalBytes(), usage.freeBytes(), directory.replicas(), copies);
   }
 
   /** Whether the id is a directory's, but not of one that could be read. */

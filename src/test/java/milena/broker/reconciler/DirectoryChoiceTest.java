@@ -2,6 +2,7 @@ package milena.broker.reconciler;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
+import static org.junit.Assume.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,10 +17,16 @@ import milena.broker.partition.ReplicaDirectory;
 import milena.broker.partition.ReplicaHost;
 import milena.broker.partition.TestHosts;
 import milena.common.TopicIdPartition;
+import milena.log.disk.DiskSpace;
 import milena.log.disk.LogDirectory;
+import milena.metadata.BalancerState;
+import milena.metadata.BalancerState.Move;
 import milena.metadata.ClusterImage;
+import milena.metadata.HiddenConfig;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
+import milena.metadata.placement.DirectoryRoom;
+import milena.metadata.placement.MoveGoal;
 import milena.record.BatchBuilder;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -184,6 +191,58 @@ public class DirectoryChoiceTest extends JUnitSuite {
     List<ReplicaDirectory> directories = bothDirectories();
     directories.get(1).replicaAdded();
     assertEquals(Optional.of(FIRST), choice(directories, SECOND));
+  }
+
+  @Test
+  public void aManualMoveAvoidsTheDirectoryOfARunningCopy() throws IOException {
+    assertEquals(List.of(FIRST, SECOND, SECOND), choicesOfCopies(false));
+  }
+
+  @Test
+  public void theBalancersMovesGoWhereItExpectsThem() throws IOException {
+    assertEquals(List.of(FIRST, FIRST, FIRST), choicesOfCopies(true));
+  }
+
+  /** Two copies start together on one disk, and a third starts when the second is in sync. */
+  private List<Uuid> choicesOfCopies(boolean byBalancer) throws IOException {
+    List<ReplicaDirectory> directories = bothDirectories();
+    directories.get(1).replicaAdded();
+    directories.forEach(each -> each.space().measure());
+    DiskSpace.Usage disk = directories.get(0).space().usage().orElseThrow();
+    assumeTrue(new DirectoryRoom(disk.totalBytes(), disk.freeBytes(), 0).roomBytes() > 0);
+    DirectoryChoice choice =
+        new DirectoryChoice(
+            directories,
+            TestHosts.alone(1, new PartitionRegistry(), () -> 0, Runnable::run, failed -> {}));
+    PartitionImage moving = movingHere(List.of(2), 0);
+    ClusterImage image =
+        ClusterImage.EMPTY.apply(
+            new TopicEvent.TopicCreated(TOPIC, "t", List.of(moving, moving, moving)));
+    List<TopicIdPartition> ids =
+        Stream.of(0, 1, 2).map(index -> new TopicIdPartition(TOPIC, index)).toList();
+    for (TopicIdPartition id : byBalancer ? ids : List.<TopicIdPartition>of()) {
+      BalancerState state = BalancerState.of(image);
+      Move move = new Move(MoveGoal.BYTES, moving.replicas());
+      image =
+          image.apply(
+              HiddenConfig.BALANCER.replacedBy(state.withMoves(state.moves().plus(id, move))));
+    }
+    List<Uuid> chosen = new ArrayList<>();
+    for (TopicIdPartition id : ids) {
+      choice.onImage(image);
+      TopicPartition name = new TopicPartition("t", id.partition());
+      chosen.add(choice.of(id, name, moving, cordoned, any -> false).orElseThrow().id());
+      if (id.partition() == 1) {
+        image = image.apply(new TopicEvent.PartitionChanged(id, movingHere(List.of(2, 1), 1)));
+      }
+    }
+    return chosen;
+  }
+
+  private static PartitionImage movingHere(List<Integer> isr, int epoch) {
+    var adding = new PartitionImage.Reassignment(List.of(1), List.of());
+    return new PartitionImage(
+        List.of(2, 1), List.of(FIRST, FIRST), isr, List.of(), 2, 2, 0, epoch, adding);
   }
 
   /** What stands after the last dash in the names of its folders. */

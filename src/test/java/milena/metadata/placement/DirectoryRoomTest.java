@@ -66,4 +66,24 @@ public class DirectoryRoomTest extends JUnitSuite {
             any -> new DirectoryRoom(100 * GIB, freeGib.getAndDecrement() * GIB, 0),
             true));
   }
+
+  @Test
+  public void copiesThatStartTogetherShareTheRoom() {
+    assertEquals(2, copiesOfFirst(98, 85));
+    assertEquals(4, copiesOfFirst(98, 20));
+  }
+
+  /** How many of four copies the first of two disks of 100 GiB gets. */
+  private static int copiesOfFirst(long... freeGib) {
+    int[] copies = new int[2];
+    for (int i = 0; i < 4; i++) {
+      int chosen =
+          DirectoryRoom.choose(
+              List.of(0, 1),
+              each -> new DirectoryRoom(100 * GIB, freeGib[each] * GIB, copies[each], copies[each]),
+              true);
+      copies[chosen]++;
+    }
+    return copies[0];
+  }
 }
