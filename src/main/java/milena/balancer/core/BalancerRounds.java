@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import milena.common.Amounts;
 import milena.common.TopicIdPartition;
 import milena.common.config.BalancerConfig;
@@ -15,14 +14,9 @@ import milena.metadata.BalancerStep;
 import milena.metadata.BalancerStep.Start;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.ConfigChange;
-import milena.metadata.ConfigChange.Kind;
-import milena.metadata.ConfigChange.Op;
 import milena.metadata.Rollback;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.placement.MoveGoal;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * Decides the balancer's steps. Only the plan and the measurements are kept here, so a broker that
@@ -129,29 +123,6 @@ public final class BalancerRounds {
         : Optional.of(new BalancerStep(starts, cancels));
   }
 
-  /**
-   * Raises {@code min.insync.replicas} of the internal topics that this step gives more replicas.
-   * It applies to a partition only when that has them.
-   */
-  public static List<ConfigChange> raisedMinimums(
-      ClusterImage image, BalancerConfig config, BalancerStep step) {
-    Map<String, ConfigChange> changes = new TreeMap<>();
-    for (Start start : step.starts()) {
-      String name = image.topic(start.id().topicId()).name();
-      ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
-      int wanted = config.internalMinInSync().getOrDefault(name, 0);
-      String now = image.config(topic).get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-      if (start.to().size() > Math.max(start.from().size(), wanted)
-          && now != null
-          && Integer.parseInt(now.trim()) < wanted) {
-        Op raise =
-            new Op(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Kind.SET, Integer.toString(wanted));
-        changes.put(name, new ConfigChange(topic, false, List.of(raise)));
-      }
-    }
-    return List.copyOf(changes.values());
-  }
-
   private void trackProgress(ClusterImage image, BalancerState state, long nowMs) {
     progress.keySet().retainAll(state.moves().keySet());
     state
@@ -225,6 +196,7 @@ public final class BalancerRounds {
           "An operator's replication throttle also limits the moves of %s."
               .formatted(Amounts.firstOf(throttled)));
     }
+    all.addAll(InternalMinimums.obstacles(image, config));
     return BalancerStatus.of(image, config, usage, rate, queue.waiting(), all);
   }
 

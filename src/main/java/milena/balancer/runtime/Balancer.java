@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import milena.balancer.core.BalancerRounds;
 import milena.balancer.core.BalancerStatus;
 import milena.balancer.core.DiskReport;
+import milena.balancer.core.InternalMinimums;
 import milena.broker.controller.BalancerCommands.BalancerChanged;
 import milena.broker.controller.BalancerCommands.StepBalancer;
 import milena.broker.controller.Controller.AlterConfigs;
@@ -172,7 +173,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     }
     log(image, step.get());
     ControllerClient controller = setup.controller();
-    List<ConfigChange> raised = BalancerRounds.raisedMinimums(image, config(image), step.get());
+    List<ConfigChange> raised = InternalMinimums.raisedBy(step.get(), image, config(image));
     CompletionStage<?> prepared =
         raised.isEmpty()
             ? CompletableFuture.completedFuture(null)

@@ -275,7 +275,7 @@ final class BalancedCluster {
 
   private void commitStep(BalancerStep step) {
     ClusterImage before = image;
-    for (ConfigChange change : BalancerRounds.raisedMinimums(image, config, step)) {
+    for (ConfigChange change : InternalMinimums.raisedBy(step, image, config)) {
       ConfigChange.Op op = change.ops().get(0);
       image = image.apply(new ConfigsReplaced(change.resource(), Map.of(op.name(), op.value())));
     }

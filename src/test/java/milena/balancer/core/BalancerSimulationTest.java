@@ -384,6 +384,27 @@ public class BalancerSimulationTest extends JUnitSuite {
     assertEquals(Map.of("min.insync.replicas", "2"), cluster.image.config(topic));
   }
 
+  /** The value may be left from a smaller cluster, or an operator's choice. */
+  @Test
+  public void aLowMinimumOfAGrownInternalTopicIsReportedAndNotChanged() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 3, 0);
+    cluster.config =
+        new BalancerConfig(
+            true, GIB, 15 * MINUTE_MS, 80, List.of(), Map.of("internal", 3), Map.of("internal", 2));
+    cluster.addTopic("internal", 12, 3, 3, () -> GIB);
+    ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "internal");
+    Map<String, String> low = Map.of("min.insync.replicas", "1");
+    cluster.image = cluster.image.apply(new ConfigsReplaced(topic, low));
+    cluster.addBroker(0);
+    cluster.run(10 * MINUTE_MS);
+    assertEquals(low, cluster.image.config(topic));
+    assertBlocked(cluster, "milena configs set topic internal min.insync.replicas=2");
+
+    cluster.image =
+        cluster.image.apply(new ConfigsReplaced(topic, Map.of("min.insync.replicas", "2")));
+    assertEquals(List.of(), cluster.status().obstacles());
+  }
+
   @Test
   public void aDrainSparesTheFullerOfTwoDirectories() {
     BalancedCluster cluster = new BalancedCluster(seeds.random(), 2, 0);
