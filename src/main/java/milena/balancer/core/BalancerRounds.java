@@ -69,7 +69,7 @@ public final class BalancerRounds {
     queue.replace(List.of());
     progress.clear();
     recent.standBy();
-    rate.update(List.of(), usage);
+    rate.clear();
     situation = null;
     obstacles = List.of();
   }
@@ -97,7 +97,7 @@ public final class BalancerRounds {
     recent.observe(image, nowMs);
     trackProgress(image, state, nowMs);
     plan(image, Situation.of(image, config, watch, usage, nowMs, false), nowMs);
-    rate.update(BalancerStatus.moves(image, queue.waiting()), usage);
+    rate.update(image, BalancerStatus.moves(image, queue.waiting()), usage);
     List<Start> starts = queue.take(image, usage);
     for (Start start : starts) {
       copyingMs = nowMs;
@@ -186,9 +186,14 @@ public final class BalancerRounds {
               .formatted(Amounts.firstOf(stalled), Amounts.time(STALL_MS)));
     }
     if (rate.isFallingBehind()) {
+      boolean isThrottled =
+          rate.bytesPerSecond() >= BalancerState.of(image).bytesPerSecond(image, config) / 2;
       all.add(
-          "The partitions grow faster than they are copied. Raise the throttle of the drain, or %s."
-              .formatted(BalancerConfig.BYTES_PER_SECOND));
+          "The partitions grow faster than they are copied. "
+              + (isThrottled
+                  ? "Raise the throttle of the drain, or %s."
+                      .formatted(BalancerConfig.BYTES_PER_SECOND)
+                  : "The balancer's throttle is not the limit: check the brokers' disks and network."));
     }
     Set<String> throttled = OperatorThrottles.limitingMoves(image);
     if (!throttled.isEmpty()) {

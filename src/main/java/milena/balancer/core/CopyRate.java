@@ -3,10 +3,13 @@ package milena.balancer.core;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.metadata.BalancerStep.Start;
+import milena.metadata.ClusterImage;
 
 /** Measures how fast the moves copy, and how fast they gain on their growing partitions. */
 final class CopyRate {
@@ -20,42 +23,57 @@ final class CopyRate {
   private record Sizes(long copiedBytes, long leftBytes) {}
 
   /** The totals since the first sample. */
-  private record Sample(long ms, long copiedBytes, long gainedBytes) {}
+  private record Sample(long ms, long copiedBytes, long gainedBytes, long gainedByRunningBytes) {}
 
   private final Deque<Sample> samples = new ArrayDeque<>();
   private Map<Copy, Sizes> copies = Map.of();
 
+  /** Those of the copies that have begun, and are not in sync yet. */
+  private final Set<Copy> running = new HashSet<>();
+
   /**
    * @param moves the running and the planned ones
    */
-  void update(List<Start> moves, ClusterUsage usage) {
+  void update(ClusterImage image, List<Start> moves, ClusterUsage usage) {
     if (moves.isEmpty()) {
-      samples.clear();
-      copies = Map.of();
+      clear();
     } else if (samples.isEmpty() || usage.reportedMs() > samples.getLast().ms) {
       addSample(usage);
       copies = new HashMap<>();
+      running.clear();
       for (Start move : moves) {
         move.added().stream()
             .map(broker -> new Copy(move.id(), broker))
             .forEach(copy -> copies.put(copy, sizes(copy, usage)));
+        MoveQueue.copying(image.partition(move.id()))
+            .forEach(broker -> running.add(new Copy(move.id(), broker)));
       }
     }
   }
 
+  void clear() {
+    samples.clear();
+    copies = Map.of();
+    running.clear();
+  }
+
   private void addSample(ClusterUsage usage) {
-    long copiedBytes = samples.isEmpty() ? 0 : samples.getLast().copiedBytes;
-    long gainedBytes = samples.isEmpty() ? 0 : samples.getLast().gainedBytes;
+    Sample last = samples.isEmpty() ? new Sample(0, 0, 0, 0) : samples.getLast();
+    long copiedBytes = last.copiedBytes;
+    long gainedBytes = last.gainedBytes;
+    long gainedByRunningBytes = last.gainedByRunningBytes;
     for (Map.Entry<Copy, Sizes> each : copies.entrySet()) {
       Sizes before = each.getValue();
       Sizes now = sizes(each.getKey(), usage);
       if (now.copiedBytes >= before.copiedBytes) { // else it was cancelled, or retention has run
         copiedBytes += now.copiedBytes - before.copiedBytes;
-        gainedBytes += before.leftBytes - now.leftBytes;
+        long gainBytes = before.leftBytes - now.leftBytes;
+        gainedBytes += gainBytes;
+        gainedByRunningBytes += running.contains(each.getKey()) ? gainBytes : 0;
       }
     }
     long nowMs = usage.reportedMs();
-    samples.add(new Sample(nowMs, copiedBytes, gainedBytes));
+    samples.add(new Sample(nowMs, copiedBytes, gainedBytes, gainedByRunningBytes));
     samples.removeIf(each -> nowMs - each.ms > WINDOW_MS);
   }
 
@@ -81,9 +99,11 @@ final class CopyRate {
         : (long) Math.ceil((double) bytes / gainedBytes() * spanMs() / 1000);
   }
 
-  /** Whether the partitions have grown at least as fast as they were copied. */
+  /** Whether the partitions have outgrown their running copies. Others grow until their turn. */
   boolean isFallingBehind() {
-    return spanMs() >= WINDOW_MS / 2 && bytesPerSecond() > 0 && gainedBytes() <= 0;
+    return spanMs() >= WINDOW_MS / 2
+        && bytesPerSecond() > 0
+        && samples.getLast().gainedByRunningBytes < samples.getFirst().gainedByRunningBytes;
   }
 
   private long gainedBytes() {

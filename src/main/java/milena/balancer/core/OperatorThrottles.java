@@ -19,8 +19,8 @@ public final class OperatorThrottles {
   private OperatorThrottles() {}
 
   /**
-   * The topics that list throttled replicas, although no operator moves those. Whoever throttles
-   * all replicas of a topic means it to last.
+   * The topics that list throttled replicas, although none of those moves. Whoever throttles all
+   * replicas of a topic means it to last.
    */
   public static Set<String> forgotten(ClusterImage image) {
     Set<String> names = new TreeSet<>();
@@ -34,7 +34,7 @@ public final class OperatorThrottles {
               if (topic != null && !state.throttled().containsKey(topic.id())) {
                 Set<Integer> listed = ThrottledReplicas.ofAnyBroker(settings).partitions();
                 if (!listed.isEmpty()
-                    && listed.stream().noneMatch(index -> isMovedByHand(state, topic, index))) {
+                    && listed.stream().noneMatch(index -> isMoving(topic.partition(index)))) {
                   names.add(topic.name());
                 }
               }
@@ -42,9 +42,8 @@ public final class OperatorThrottles {
     return names.isEmpty() || hasRate(image) ? names : Set.of();
   }
 
-  private static boolean isMovedByHand(BalancerState state, TopicImage topic, int index) {
-    PartitionImage partition = topic.partition(index);
-    return partition != null && !state.owns(new TopicIdPartition(topic.id(), index), partition);
+  private static boolean isMoving(PartitionImage partition) {
+    return partition != null && partition.reassignment().isUnderWay();
   }
 
   /** The topics whose throttles limit a running move of the balancer. */

@@ -24,6 +24,7 @@ import milena.metadata.BalancerState;
 import milena.metadata.BalancerStep.Start;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.Degradation.Cause;
+import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.Rollback;
 import milena.metadata.keys.StoredKeys;
@@ -510,6 +511,45 @@ public class BalancerSimulationTest extends JUnitSuite {
     }
     assertEquals(0, cluster.status().secondsLeft());
     assertBlocked(cluster, "grow faster");
+    assertBlocked(cluster, "throttle is not the limit");
+
+    cluster.request(Action.DRAIN, List.of(1), List.of(), GIB);
+    assertBlocked(cluster, "Raise the throttle");
+  }
+
+  @Test
+  public void aGrowingPartitionThatAwaitsItsTurnIsNoObstacle() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 2, 0);
+    cluster.addTopic("small", 80, 1, 1, () -> 1_000);
+    cluster.addTopic("waiting", 1, 1, 1, () -> GIB);
+    cluster.request(Action.DRAIN, List.of(1), List.of(), 0);
+    for (int tick = 0; tick < 12; tick++) {
+      cluster.grow(new TopicIdPartition(Images.topicId("waiting"), 0), 1_000_000);
+      cluster.run(5_000);
+    }
+    assertTrue(cluster.status().planned() > 0 && cluster.status().bytesPerSecond() > 0);
+    assertEquals(List.of(), cluster.status().obstacles());
+  }
+
+  @Test
+  public void aThrottleIsForgottenOnlyWhenItsPartitionsNoLongerMove() {
+    BalancedCluster cluster = new BalancedCluster(seeds.random(), 2, 0);
+    cluster.addTopic("orders", 1, 1, 1, () -> 100 * GIB);
+    cluster.image =
+        cluster.image.applyAll(
+            List.of(
+                new ConfigsReplaced(
+                    new ConfigResource(ConfigResource.Type.TOPIC, "orders"),
+                    Map.of("follower.replication.throttled.replicas", "0:2")),
+                new ConfigsReplaced(
+                    new ConfigResource(ConfigResource.Type.BROKER, "2"),
+                    Map.of("follower.replication.throttled.rate", "1000"))));
+    cluster.request(Action.DRAIN, List.of(1), List.of(), 0);
+    cluster.run(MINUTE_MS);
+    assertBlocked(cluster, "throttle also limits the moves of orders");
+    assertEquals(Set.of(), OperatorThrottles.forgotten(cluster.image));
+    cluster.run(5 * MINUTE_MS);
+    assertEquals(Set.of("orders"), OperatorThrottles.forgotten(cluster.image));
   }
 
   @Test

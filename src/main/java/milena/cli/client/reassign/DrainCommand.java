@@ -57,7 +57,10 @@ final class DrainCommand extends ClientCommand {
     Map<Integer, Node> nodes = BrokerChecks.byId(admin);
     for (int broker : brokers) {
       if (!nodes.containsKey(broker) && new ClientDrain(admin, Set.of(broker), null).isDone()) {
-        throw BrokerChecks.noBroker(broker, nodes.keySet());
+        // A mistyped id looks the same, and success would say that the intended broker may stop.
+        throw new CommandFailure(
+            BrokerChecks.noBroker(broker, nodes.keySet()).getMessage()
+                + " No partition has a replica on it. If it was unregistered, nothing is left to drain.");
       }
     }
     ClientDrain drain = new ClientDrain(admin, brokers, throttle);
