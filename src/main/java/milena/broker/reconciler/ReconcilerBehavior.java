@@ -172,6 +172,7 @@ final class ReconcilerBehavior extends AbstractBehavior<Command> {
     }
     ClusterImage before = image;
     image = now;
+    placement.onImage(now);
     ReplicaChanges changes = ReplicaChanges.between(before, now, setup.host().brokerId());
     List<ReplicaChanges.Ours> ours = changes.ours();
     if (before == ClusterImage.EMPTY) {
