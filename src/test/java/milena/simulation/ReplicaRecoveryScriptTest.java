@@ -370,15 +370,21 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
 
   @Test
   public void anOlderCopyThatReachesTheHighWatermarkCheckpointShowsNoUncommittedRecords() {
-    restoreCopyWithUncommittedRecords(3);
+    restoreCopyWithUncommittedRecords(3, () -> {});
   }
 
   @Test
   public void anOlderCopyThatEndsBelowTheHighWatermarkCheckpointShowsNoUncommittedRecords() {
-    restoreCopyWithUncommittedRecords(1);
+    restoreCopyWithUncommittedRecords(1, () -> {});
   }
 
-  private void restoreCopyWithUncommittedRecords(int uncommitted) {
+  @Test
+  public void anOlderCopyShowsNoUncommittedRecordsAfterTheEpochCheckpointHasFailed() {
+    restoreCopyWithUncommittedRecords(
+        3, () -> cluster.disk(1).failOpensOf("milena.committed-epochs.tmp"));
+  }
+
+  private void restoreCopyWithUncommittedRecords(int uncommitted, Runnable afterReturn) {
     cluster.create(2, Map.of());
     List<Entry> first = cluster.write(2);
     cluster.writeUncommittedAndCrash(uncommitted);
@@ -386,6 +392,7 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     cluster.awaitLeader(2);
     List<Entry> committed = concat(first, cluster.write(2));
     cluster.start(1);
+    afterReturn.run();
     cluster.awaitIsr(1, 2);
     cluster.awaitUpkeep();
     cluster.crash(1);

@@ -47,8 +47,12 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
         forEach(
             each -> each.view() != each.checkpointed && !each.isOffline() && !each.mayBeOlderCopy,
             each -> noteHighWatermark(each, flushUntilMs));
-        writeNoted(Checkpoint.COMMITTED_EPOCH);
-        writeNoted(Checkpoint.HIGH_WATERMARK);
+        // Without its epoch, a high watermark would vouch for any records below it.
+        onDisk(
+            () -> {
+              directory.writeCheckpoint(Checkpoint.COMMITTED_EPOCH);
+              directory.writeCheckpoint(Checkpoint.HIGH_WATERMARK);
+            });
         writeNoted(Checkpoint.RECOVERY_POINT); // replicas note it after they roll a segment
         onDisk(() -> directory.fsyncPromise.update(host)); // no replica reports its own removal
       }

@@ -28,6 +28,9 @@ public final class MemoryDisk extends FileSystem {
   private long capacityBytes = LARGE_BYTES;
   private boolean failsNextOpen;
 
+  /** Null if all files can be opened. */
+  private String unopenableName;
+
   /** Changes through this object bypass the injected faults. */
   public MemoryDirectory root() {
     return root;
@@ -71,6 +74,11 @@ public final class MemoryDisk extends FileSystem {
     failsNextOpen = true;
   }
 
+  /** Fails each call for this file in the same way. */
+  public void failOpensOf(String name) {
+    unopenableName = name;
+  }
+
   public boolean failsNextOpen() {
     return failsNextOpen;
   }
@@ -79,6 +87,7 @@ public final class MemoryDisk extends FileSystem {
   public void unfreeze() {
     lastChange = NEVER;
     failsNextOpen = false;
+    unopenableName = null;
   }
 
   public void leaveFree(long bytes) {
@@ -116,7 +125,7 @@ public final class MemoryDisk extends FileSystem {
   }
 
   void beforeOpen(Path path) throws IOException {
-    if (failsNextOpen) {
+    if (failsNextOpen || unopenableName != null && path.toString().endsWith(unopenableName)) {
       failsNextOpen = false;
       throw new FileSystemException(path.toString(), null, "Too many open files");
     }
