@@ -65,6 +65,7 @@ data:
     advertised=$advertised,EXTERNAL://$1
     {{- end }}
     roles=broker
+    voters=
     if [ -n "$dedicated" ]; then
       id=$((1000 + id))
       roles=controller
@@ -73,6 +74,14 @@ data:
     elif [ "$id" -lt {{ ternary 0 (include "milena.controllers" .) (eq true ((.Values.dedicatedControllers).enabled | default false)) }} ]; then
       roles=broker,controller
       listeners=$listeners,CONTROLLER://:{{ .Values.listeners.controller.port }}
+    {{- if not (.Values.dedicatedControllers).enabled }}
+    {{- $metadata := include "milena.settings" (dict "prefix" "" "values" .Values.config) | include "milena.directories" | splitList "," | first }}
+    elif [ -d {{ squote $metadata }}/__metadata.raft ]; then
+      # A rollback lowers the number of controllers, but the quorum still counts on this one.
+      roles=broker,controller
+      listeners=$listeners,CONTROLLER://:{{ .Values.listeners.controller.port }}
+      voters={{ include "milena.voters" . }},$id@$own:{{ .Values.listeners.controller.port }}
+    {{- end }}
     fi
     {{- if (.Values.tls).enabled }}
     # Kafka's PEM keystore is one file, with the key in PKCS #8. Helm and cert-manager write PKCS #1.
@@ -112,6 +121,7 @@ data:
       cat "$settings/server.properties"
       echo "node.id=$id"
       echo "process.roles=$roles"
+      [ -z "$voters" ] || echo "controller.quorum.voters=$voters"
       echo "listeners=$listeners"
       echo "advertised.listeners=$advertised"
       [ -z "${ZONE:-}" ] || echo "broker.rack=$ZONE"

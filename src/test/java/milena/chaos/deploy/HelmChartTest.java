@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import milena.broker.raft.RaftSettings;
 import milena.chaos.process.NodeProcess;
 import milena.node.MilenaNode;
 import milena.testing.Slow;
@@ -148,6 +149,24 @@ public class HelmChartTest extends JUnitSuite {
     assertEquals("broker", last.getProperty("process.roles"));
     assertEquals("4", last.getProperty("node.id"));
     assertTrue(last.getProperty("advertised.listeners").endsWith(",EXTERNAL://e:5"));
+  }
+
+  /** A rollback skips the checks, and lowers the number of controllers in the ConfigMap. */
+  @Test
+  public void aVoterStaysAController() throws Exception {
+    Path settings = folder.newFolder().toPath();
+    Path volume = folder.newFolder("a volume").toPath();
+    HelmChart.render(
+            "controllerCount: 1",
+            "config: {metadata.log.dir: '" + volume + "'}",
+            "extraVolumeMounts: [{name: metadata, mountPath: '" + volume + "'}]")
+        .writeFiles(settings);
+    assertEquals("broker", settingsOf(2, settings).getProperty("process.roles"));
+
+    Files.createDirectory(volume.resolve(RaftSettings.DIRECTORY));
+    for (int node : List.of(0, 2)) {
+      assertEquals("broker,controller", settingsOf(node, settings).getProperty("process.roles"));
+    }
   }
 
   @Test
