@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.membership.ClusterMember;
 import milena.broker.raft.MetadataLog;
@@ -343,6 +344,10 @@ final class RunningNode implements NodeGuardian.EndListener {
         config.broker().nodeId(),
         image,
         core.log().voters().keySet(),
+        core.problems().all().stream()
+            .filter(each -> each.kind() == Problem.Kind.VOTER_LAG)
+            .map(Problem::node)
+            .collect(Collectors.toSet()),
         topic -> core.settings().topic(image, topic).minInSyncReplicas());
   }
 

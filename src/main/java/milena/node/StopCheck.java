@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import milena.common.Amounts;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -16,16 +17,31 @@ import milena.metadata.TopicImage;
  * Says whether the cluster can spare a running node, so that a rolling restart can wait for that.
  *
  * @param voters the ids of the controllers
+ * @param lagging the voters that run, but don't keep up with the metadata log, such as one that was
+ *     started only as a broker
  * @param minInSync a topic's {@code min.insync.replicas}
  */
 record StopCheck(
-    int nodeId, ClusterImage image, Set<Integer> voters, ToIntFunction<String> minInSync) {
+    int nodeId,
+    ClusterImage image,
+    Set<Integer> voters,
+    Set<Integer> lagging,
+    ToIntFunction<String> minInSync) {
   /**
    * What needs this node during a restart; empty if nothing does that another node could take over.
    *
-   * @param stopping other nodes that may still run, but count as down
+   * @param ahead other nodes that may still run, but stop first. They count as down, unless the
+   *     cluster can't spare them anyway: they may be waiting for this node's restart.
    */
-  Optional<String> obstacle(Set<Integer> stopping) {
+  Optional<String> obstacle(Set<Integer> ahead) {
+    return obstacleWithout(ahead.stream().filter(this::isSpare).collect(Collectors.toSet()));
+  }
+
+  private boolean isSpare(int id) {
+    return new StopCheck(id, image, voters, lagging, minInSync).obstacleWithout(Set.of()).isEmpty();
+  }
+
+  private Optional<String> obstacleWithout(Set<Integer> stopping) {
     return quorum(stopping).or(() -> partitions(stopping));
   }
 
@@ -55,7 +71,9 @@ record StopCheck(
 
   private boolean isUp(int id) {
     BrokerImage broker = image.brokers().get(id);
-    return image.membership().nodes().containsKey(id) && (broker == null || broker.active());
+    return image.membership().nodes().containsKey(id)
+        && !lagging.contains(id)
+        && (broker == null || broker.active());
   }
 
   private Optional<String> partitions(Set<Integer> stopping) {
