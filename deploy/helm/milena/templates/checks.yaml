@@ -71,15 +71,22 @@
 {{- end }}
 {{- end }}
 
-{{- range ternary (list .Values .Values.dedicatedControllers) (list .Values) $isDedicated }}
+{{- /* JVM options override the heap, and those in a secret can't be seen. */}}
+{{- $mayOverrideHeap := .Values.extraEnvVarsSecret }}
+{{- range .Values.extraEnvVars }}
+{{- if or (eq .name "MILENA_HEAP") (regexMatch "-Xmx|-XX:Max(HeapSize|RAM)" (toString .value)) (and .valueFrom (regexMatch "_OPT(ION)?S$" .name)) }}
+{{- $mayOverrideHeap = true }}
+{{- end }}
+{{- end }}
+{{- range $prefix, $_ := ternary (dict "" .Values "dedicatedControllers." .Values.dedicatedControllers) (dict "" .Values) $isDedicated }}
 {{- $heap := include "milena.text" .heap }}
 {{- $bytes := include "milena.quantity" (regexReplaceAll "([KMGT])$" (upper $heap) "${1}i") | float64 | int64 }}
 {{- if and $heap (lt $bytes 33554432) }}
-{{- fail (printf "heap is %s, but a node needs at least 32m" $heap) }}
+{{- fail (printf "%sheap is %s, but a node needs at least 32m" $prefix $heap) }}
 {{- end }}
 {{- $limit := ((.resources).limits).memory }}
-{{- if and $limit (ge $bytes (include "milena.quantity" $limit | float64 | int64)) }}
-{{- fail (printf "heap is %s, so resources.limits.memory must be more than %s; three times the heap is a good start" $heap (include "milena.text" $limit)) }}
+{{- if and $limit (not $mayOverrideHeap) (ge $bytes (include "milena.quantity" $limit | float64 | int64)) }}
+{{- fail (printf "%sheap is %s, so %sresources.limits.memory must be more than %s; three times the heap is a good start" $prefix $heap $prefix (include "milena.text" $limit)) }}
 {{- end }}
 {{- end }}
 

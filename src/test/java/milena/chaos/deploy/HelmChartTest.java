@@ -296,6 +296,29 @@ public class HelmChartTest extends JUnitSuite {
   }
 
   @Test
+  public void aVariableMaySetTheHeap() {
+    String limit = "resources: {requests: {memory: 1Gi}, limits: {memory: 1Gi}}";
+    for (String variables :
+        List.of(
+            "extraEnvVars: [{name: KAFKA_OPTS, value: -Xmx400m}]",
+            "extraEnvVars: [{name: MILENA_OPTS, value: '-XX:MaxRAMPercentage=40'}]",
+            "extraEnvVars: [{name: KAFKA_OPTS, valueFrom: {secretKeyRef: {name: a, key: b}}}]",
+            "extraEnvVarsSecret: options")) {
+      HelmChart.render(limit, variables);
+    }
+    assertRejected("heap is 1g", limit, "extraEnvVars: [{name: KAFKA_OPTS, value: -Da=b}]");
+    assertRejected(
+        "dedicatedControllers.heap is 2g, so dedicatedControllers.resources.limits.memory",
+        "dedicatedControllers: {enabled: true, heap: 2g}");
+  }
+
+  private static void assertRejected(String reason, String... values) {
+    String message =
+        Assert.assertThrows(RuntimeException.class, () -> HelmChart.render(values)).getMessage();
+    assertTrue(message, message.contains(reason));
+  }
+
+  @Test
   public void optionalPartsReachThePodsAndServices() {
     HelmChart chart = HelmChart.render(EVERYTHING);
     assertEquals("-Dsun.net.inetaddr.ttl=5 -Da=b", chart.environment("MILENA_OPTS"));
