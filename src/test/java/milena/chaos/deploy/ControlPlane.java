@@ -87,6 +87,8 @@ final class ControlPlane implements AutoCloseable {
         "--kubeconfig=" + home.resolve("kubeconfig"),
         "--leader-elect=false",
         "--secure-port=0",
+        // A namespace whose pods have a long grace period is deleted only at the next resync.
+        "--namespace-sync-period=10s",
         "--root-ca-file=" + certificate,
         "--service-account-private-key-file=" + key,
         "--controllers=statefulset,job,serviceaccount,serviceaccount-token,namespace,endpoint,disruption,garbagecollector,pvc-protection");
