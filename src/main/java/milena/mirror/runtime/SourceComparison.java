@@ -124,7 +124,7 @@ final class SourceComparison {
       throw Errors.INVALID_GROUP_ID.exception(
           "The offsets of this group are not copied. Repeat 'milena mirror start' with --groups that match it.");
     }
-    // No waiting copies a commit in a topic that differs as a whole.
+    // Commits in a topic that differs as a whole are never copied, so they must not block.
     TopicComparison all = new TopicComparison(source, image, any -> true, new Differences());
     OffsetCopier copier = groups.copier(new GroupDifferences(found, all::includes, true));
     Map<String, String> configs = new HashMap<>();
