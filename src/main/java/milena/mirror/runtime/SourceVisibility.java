@@ -66,7 +66,7 @@ record SourceVisibility(MirrorOptions options, SourceQueries queries, Difference
     }
     return covered.patternType() == PatternType.PREFIXED
         ? Optional.of(name + SUFFIX)
-            .filter(any -> mayExtend(options.topics(), name) && mayExtend(requested, name))
+            .filter(any -> mayExtend(options.topics(), name) && overlaps(requested, name))
         : Optional.of(name).filter(options.topicFilter().and(MirrorOptions.filter(requested)));
   }
 
@@ -75,6 +75,11 @@ record SourceVisibility(MirrorOptions options, SourceQueries queries, Difference
     return probesOf(pattern)
         .filter(probe -> probe.endsWith(SUFFIX))
         .anyMatch(probe -> prefix.startsWith(probe.replace(SUFFIX, "")));
+  }
+
+  private static boolean overlaps(String pattern, String prefix) {
+    return mayExtend(pattern, prefix)
+        || probesOf(pattern).anyMatch(probe -> probe.startsWith(prefix));
   }
 
   private List<String> deniedTopics(Stream<String> probes) {

@@ -315,6 +315,8 @@ public class MirrorSecurityIT extends JUnitSuite {
     allow(source, prefixed("eu-pay", AclPermissionType.DENY));
     awaitOutput("mirror verify eu", "denies DESCRIBE on eu-pay*");
     assertEquals(1, run(destination, "root", "mirror verify eu").exitCode());
+    String narrowed = "mirror verify eu --topics eu-shop-prod|eu-pay-prod";
+    assertEquals(1, run(destination, "root", narrowed).exitCode());
 
     allow(source, prefixed("eu-shop", AclPermissionType.DENY));
     run(destination, "root", start + " --except eu-(pay|shop).*").succeeded();
