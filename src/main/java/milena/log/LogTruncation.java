@@ -26,7 +26,7 @@ record LogTruncation(
   boolean cutAt(long offset, LogConfig config) throws IOException {
     tail.write();
     if (offset >= tail.writtenEnd()) {
-      epochs.note(epochs.current().truncatedTo(tail.writtenEnd()));
+      epochs.hideEmptyEpoch(tail.writtenEnd());
       return false;
     }
     if (offset < segments.first().baseOffset()) {

@@ -90,7 +90,11 @@ public final class PartitionLog implements Closeable {
     this.verdict = recovered.verdict;
     this.epochs =
         new LeaderEpochCheckpoint(
-            directory, recovered.epochs, recovered.epochsOnDisk, options.cleanShutdown());
+            directory,
+            recovered.epochs,
+            recovered.epochsOnDisk,
+            recovered.logEndOffset,
+            options.cleanShutdown());
     this.producers = recovered.producers;
     this.snapshots = recovered.snapshots;
     this.mark = recovered.mark;
@@ -273,6 +277,16 @@ public final class PartitionLog implements Closeable {
   /** Starts {@code leaderEpoch} at the log's end, with this replica as leader. */
   public void beginEpoch(int leaderEpoch) {
     epochs.note(epochs.current().with(leaderEpoch, tail.stagedEnd()));
+  }
+
+  /** Writes the begun epoch to its file now, instead of with its first batch. */
+  public void saveEpochs() throws IOException {
+    epochs.write();
+  }
+
+  /** The latest epoch, or a later one in which this replica has led and written nothing. */
+  public int lastBegunEpoch() {
+    return epochs.lastBegun();
   }
 
   /**

@@ -40,7 +40,7 @@ public class LogTailTest extends JUnitSuite {
     segments =
         new LogSegments(
             directory, all, SegmentList.open(directory, SegmentList.Content.NONE, 0, all, false));
-    epochs = new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, true);
+    epochs = new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, 0, true);
     snapshots = new ProducerSnapshots(directory, List.of());
     tail =
         new LogTail(

@@ -56,8 +56,11 @@ final class Invariants {
   /** Lost to a leader whose log started past them, although nobody had deleted them. */
   private final Set<Entry> lostBelowStart = new HashSet<>();
 
-  /** Lost in an election that a rollback has erased, or in the comparison that follows one. */
-  private final Set<Entry> lostInRollback = new HashSet<>();
+  /**
+   * Given up without a trace in the metadata: by a leader with an undetectable loss, in an election
+   * that a rollback has erased, or in the comparison that follows one.
+   */
+  private final Set<Entry> lostUnrecorded = new HashSet<>();
 
   /** The history with which the newest leader began. */
   private LeaderEpochs history = LeaderEpochs.EMPTY;
@@ -80,9 +83,12 @@ final class Invariants {
     return acknowledged.size();
   }
 
-  /** Whether the replica has committed records that a leader has lost since the last rollback. */
-  boolean hasRecordsLostInRollback(ReplicaDriver replica) {
-    return lostInRollback.stream().anyMatch(replica::hasOnDisk);
+  /**
+   * Whether the replica has committed records of which the controller can't know that they were
+   * given up.
+   */
+  boolean hasRecordsLostUnrecorded(ReplicaDriver replica) {
+    return lostUnrecorded.stream().anyMatch(replica::hasOnDisk);
   }
 
   /** Whether the controller must take this broker's log for the last leader's. */
@@ -258,11 +264,16 @@ final class Invariants {
       world.trace("%s loses %d records from %s on", leader, missing.size(), missing.get(0));
       missing.forEach(this::lose);
       if (lastLeader == PartitionImage.NO_LEADER) {
-        lostInRollback.addAll(missing);
+        lostUnrecorded.addAll(missing);
       }
       missing.stream()
           .filter(each -> each.offset() < leader.log().logStartOffset())
           .forEach(lostBelowStart::add);
+    }
+    if (world.hidesLoss(leader)) {
+      fates.keySet().stream()
+          .filter(each -> each.offset() >= leader.log().logEndOffset())
+          .forEach(lostUnrecorded::add);
     }
     // Nobody misses deleted records, but their producers' sequence numbers went with them.
     hasLostRecords |= leader.log().logEndOffset() < deletedUpTo;

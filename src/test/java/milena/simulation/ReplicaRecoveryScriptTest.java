@@ -353,6 +353,45 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     assertEquals(cluster.records(1), cluster.records(2));
   }
 
+  @Test
+  public void aCrashDoesNotRestoreTheLogStartFromBeforeATruncation() {
+    rollBackLeaderBelowFollowersLogStart(6, 4);
+    cluster.write(3);
+    cluster.start(2);
+    cluster.await(
+        "the truncation",
+        () -> cluster.replica(2).view() != null && cluster.replica(2).log().logStartOffset() == 0);
+
+    cluster.crash(2);
+    cluster.cutNetwork(2, 1);
+    cluster.start(2);
+
+    cluster.await("the open log", () -> cluster.replica(2).view() != null);
+    assertEquals(0, cluster.replica(2).log().logStartOffset());
+  }
+
+  @Test
+  public void recordsThatALeaderHasCommittedWithoutWritingSurviveAMetadataRollback() {
+    cluster.create(3, Map.of("min.insync.replicas", "2"));
+    List<Entry> first = cluster.write(1);
+    cluster.crash(3);
+    cluster.awaitIsr(1, 2);
+    List<Entry> committed = concat(first, cluster.writeUncommittedAndCrash(3));
+    cluster.awaitLeader(2);
+    cluster.writeUncommittedAndCrash(1);
+    cluster.start(1, 3);
+    cluster.awaitLeader(1);
+    cluster.await("the commit", () -> cluster.replica(1).view().highWatermark() == 4);
+    cluster.crash(1, 3);
+
+    cluster.forgetCandidates();
+    cluster.start(1, 2, 3);
+
+    assertEquals(1, cluster.awaitElectionByComparison());
+    cluster.awaitIsr(1, 2, 3);
+    assertEquals(committed, cluster.records(2));
+  }
+
   /** Leaves broker 1 as the leader with only offset 0, and broker 2 stopped. */
   private void rollBackLeaderBelowFollowersLogStart(int logEnd, int logStart) {
     cluster.create(2, UNCLEAN_ELECTIONS);

@@ -265,9 +265,7 @@ final class ReplicationWorld {
       int number = partition;
       boolean isAmbiguous =
           replicas(number).stream().anyMatch(this::hidesLoss)
-              || rollbacks != null
-                  && replicas(number).stream()
-                      .anyMatch(invariants(number)::hasRecordsLostInRollback);
+              || replicas(number).stream().anyMatch(invariants(number)::hasRecordsLostUnrecorded);
       if (isAmbiguous && diverges(quorum.image(), name(number))) {
         int epoch = decided(number).partitionEpoch();
         quorum.controllers().forEach(controller -> controller.electUncleanly(number, epoch));

@@ -19,8 +19,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
+import milena.common.TopicIdPartition;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
+import milena.metadata.TopicEvent.PartitionChanged;
+import milena.metadata.decision.Proposal;
 import milena.simulation.disk.MemoryDirectory;
 import milena.simulation.disk.MemoryDisk;
 import milena.simulation.disk.MemoryFile;
@@ -157,6 +160,22 @@ final class ScriptedCluster extends ExternalResource {
     NewReplicas wanted = new NewReplicas("t", 0, Optional.of(List.of(brokers)));
     world.quorum.controllers().forEach(each -> each.reassign(wanted));
     await("the new replicas", () -> partition().replicas().equals(List.of(brokers)));
+  }
+
+  /** Decides what a rollback of the metadata does: no replica is known to be complete. */
+  void forgetCandidates() {
+    for (SimulatedController each : world.quorum.controllers()) {
+      each.carryOut(
+          () -> {
+            TopicIdPartition id = ReplicationWorld.name(0);
+            PartitionImage stopped =
+                each.image().partition(id).stopped(List.of(), PartitionImage.NO_LEADER);
+            return new Proposal<>(List.of(new PartitionChanged(id, stopped)), stopped);
+          },
+          0,
+          done -> {});
+    }
+    await("the comparison", () -> partition().awaitsLogEnds());
   }
 
   void electUncleanly() {

@@ -236,7 +236,7 @@ final class FollowerRole extends ReplicaRole {
     }
     waitingFetchers.add(fetched.fetcher());
     acknowledgeWhenFlushed();
-    log.lowerRecoveryPoint();
+    log.lowerCheckpoints();
     handle.behind = Math.max(0, fetched.response().highWatermark() - open.logEndOffset());
     publish();
     log.saveStart();

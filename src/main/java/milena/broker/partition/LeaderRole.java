@@ -118,6 +118,9 @@ final class LeaderRole extends ReplicaRole {
     open.truncateTo(open.logEndOffset()); // drops trailing epochs that have no records
     open.beginEpoch(epoch);
     long end = open.logEndOffset();
+    if (before.highWatermark() < end) {
+      log.saveBegunEpoch();
+    }
 
     handle.electedNanos = handle.replica().nanoTime();
     this.safeEnd = log.needsFlush() ? open.durableEnd() : end;

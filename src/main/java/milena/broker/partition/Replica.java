@@ -253,7 +253,7 @@ public final class Replica {
               ? new LeaderRole(role, image)
               : new FollowerRole(role, image);
     }
-    log.lowerRecoveryPoint();
+    log.lowerCheckpoints();
     reconfigure(config);
     role.publish();
     role.propose();

@@ -156,6 +156,9 @@ final class ReplicaLog {
     committedEnd = Math.min(log.logEndOffset(), Math.max(log.localStartOffset(), known));
     // An error may have interrupted a truncation.
     directory.lower(Checkpoint.RECOVERY_POINT, name, log.recoveryPoint());
+    if (log.logStartOffset() < directory.saved(Checkpoint.LOG_START, name)) {
+      directory.lower(Checkpoint.LOG_START, name, log.logStartOffset());
+    }
   }
 
   private ReplicaFacts facts(PartitionImage image) {
@@ -303,9 +306,26 @@ final class ReplicaLog {
   }
 
   /**
-   * Lowers the recovery point after a truncation. Must happen before new records are written there.
+   * A leader that commits records of earlier epochs may write none of its own. In a comparison of
+   * logs, only its epoch then shows that they outrank a former leader's uncommitted records.
    */
-  void lowerRecoveryPoint() throws IOException {
+  void saveBegunEpoch() {
+    try {
+      log.saveEpochs();
+    } catch (IOException e) {
+      // A leader on a full disk must still serve consumers. Its first write reports the error.
+      LOG.debug("Can't save the leader epoch of {}.", handle, e);
+    }
+  }
+
+  /**
+   * Lowers the recovery point and the log start offset after a truncation. Must happen before new
+   * records are written there.
+   */
+  void lowerCheckpoints() throws IOException {
+    if (log.logStartOffset() < savingStart) {
+      handle.directory().lower(Checkpoint.LOG_START, log.name(), log.logStartOffset());
+    }
     long safe = log.recoveryPoint();
     if (safe < handle.recoveryPoint) {
       handle.recoveryPoint = safe;

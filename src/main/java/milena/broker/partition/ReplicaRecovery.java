@@ -350,6 +350,7 @@ final class ReplicaRecovery {
     return new LogFacts(
         log.get().epochs(),
         log.get().view().logEndOffset(),
+        log.get().lastBegunEpoch(),
         highWatermark,
         directory.highWatermark(handle.name()),
         directory.committedEpoch(handle.name(), handle.id().topicId()));

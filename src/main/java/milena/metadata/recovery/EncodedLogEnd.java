@@ -12,10 +12,11 @@ import milena.metadata.recovery.LogEnd.Condition;
  */
 public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details details) {
   /** What releases 0.4 and 0.5 ignore. */
-  public record Details(boolean isDamaged, int committedEpoch) {}
+  public record Details(boolean isDamaged, int committedEpoch, int begunEpoch) {}
 
   static EncodedLogEnd of(LogEnd end) {
-    Details details = new Details(end.condition() == Condition.DAMAGED, end.committedEpoch());
+    Details details =
+        new Details(end.condition() == Condition.DAMAGED, end.committedEpoch(), end.begunEpoch());
     long offset = details.isDamaged ? end.offset() - 1 : end.offset();
     return end.isDiverged()
         ? new EncodedLogEnd(~end.epoch(), ~offset, end.committedEnd(), details)
@@ -27,11 +28,19 @@ public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details d
         numbers.get(0).intValue(),
         numbers.get(1),
         numbers.get(2),
-        numbers.size() > 3 ? new Details(numbers.get(3) != 0, numbers.get(4).intValue()) : null);
+        numbers.size() > 5
+            ? new Details(numbers.get(3) != 0, numbers.get(4).intValue(), numbers.get(5).intValue())
+            : null);
   }
 
   List<Number> numbers() {
-    return List.of(epoch, offset, committedEnd, details.isDamaged ? 1 : 0, details.committedEpoch);
+    return List.of(
+        epoch,
+        offset,
+        committedEnd,
+        details.isDamaged ? 1 : 0,
+        details.committedEpoch,
+        details.begunEpoch);
   }
 
   LogEnd decode(boolean isIncomplete) {
@@ -39,16 +48,18 @@ public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details d
       return new EncodedLogEnd(~epoch, ~offset, committedEnd, details)
           .decode(isIncomplete)
           .diverged();
-    } else if (!isIncomplete) {
-      return new LogEnd(epoch, offset, Condition.INTACT, committedEnd);
     }
-    Details known = details == null ? new Details(committedEnd == offset + 1, -1) : details;
+    Details known = details == null ? new Details(committedEnd == offset + 1, -1, -1) : details;
+    if (!isIncomplete) {
+      return new LogEnd(epoch, offset, Condition.INTACT, committedEnd, -1, known.begunEpoch, false);
+    }
     return new LogEnd(
         epoch,
         known.isDamaged ? offset + 1 : offset,
         known.isDamaged ? Condition.DAMAGED : Condition.SHORTENED,
         committedEnd,
         known.committedEpoch,
+        known.begunEpoch,
         false);
   }
 }

@@ -7,6 +7,8 @@ package milena.metadata.recovery;
  * @param offset the offset after the last record
  * @param committedEnd the records below it may have been acknowledged
  * @param committedEpoch the leader epoch of the last of them, if the log may lack it; else -1
+ * @param begunEpoch a later epoch in which the replica has led with this log, and written nothing;
+ *     else -1
  * @param isDiverged whether the log has other records than the baseline's, none of which it knows
  *     to be committed; see {@link RecoveryState.AfterPowerLoss}
  */
@@ -16,6 +18,7 @@ public record LogEnd(
     Condition condition,
     long committedEnd,
     int committedEpoch,
+    int begunEpoch,
     boolean isDiverged)
     implements ReplicaReport {
 
@@ -30,7 +33,7 @@ public record LogEnd(
   }
 
   public LogEnd(int epoch, long offset, Condition condition, long committedEnd) {
-    this(epoch, offset, condition, committedEnd, -1, false);
+    this(epoch, offset, condition, committedEnd, -1, -1, false);
   }
 
   /** Compares by the last record's epoch if both are known (KIP-966), then offset and condition. */
@@ -41,6 +44,18 @@ public record LogEnd(
     return offset == other.offset
         ? condition.compareTo(other.condition) > 0
         : offset > other.offset;
+  }
+
+  /**
+   * Whether this replica has led without the other's newer records. It may then have committed its
+   * older ones without writing any, as in figure 8 of the Raft paper.
+   */
+  boolean supersedes(LogEnd other) {
+    return condition == Condition.INTACT
+        && epoch >= 0
+        && epoch < other.epoch
+        && begunEpoch > Math.max(other.epoch, other.begunEpoch)
+        && includesCommitted(other);
   }
 
   /**
@@ -69,15 +84,15 @@ public record LogEnd(
   }
 
   LogEnd with(Condition changed) {
-    return new LogEnd(epoch, offset, changed, committedEnd, committedEpoch, isDiverged);
+    return new LogEnd(epoch, offset, changed, committedEnd, committedEpoch, begunEpoch, isDiverged);
   }
 
   LogEnd diverged() {
-    return new LogEnd(epoch, offset, condition, committedEnd, committedEpoch, true);
+    return new LogEnd(epoch, offset, condition, committedEnd, committedEpoch, begunEpoch, true);
   }
 
   LogEnd emptied() {
     Condition rest = condition == Condition.DAMAGED ? Condition.SHORTENED : condition;
-    return new LogEnd(-1, 0, rest, committedEnd, committedEpoch, false);
+    return new LogEnd(-1, 0, rest, committedEnd, committedEpoch, -1, false);
   }
 }

@@ -67,10 +67,14 @@ public record LogEnds(Set<Integer> incomplete, Map<Integer, LogEnd> reported) {
         .allMatch(each -> of(brokers).stream().anyMatch(end -> end.includesCommitted(each)));
   }
 
-  /** The first of these brokers whose log no later one {@linkplain LogEnd#beats beats}. */
+  /**
+   * The first of these brokers whose log none supersedes, and no later one {@linkplain LogEnd#beats
+   * beats}.
+   */
   Optional<Integer> best(List<Integer> brokers) {
     return brokers.stream()
         .filter(reported::containsKey)
+        .filter(broker -> of(brokers).stream().noneMatch(end -> end.supersedes(of(broker).get())))
         .reduce((best, other) -> of(other).get().beats(of(best).get()) ? other : best);
   }
 }

@@ -5,12 +5,14 @@ import milena.log.segment.LeaderEpochs;
 /**
  * Holds what a replica's report needs to know about its log.
  *
+ * @param begunEpoch the latest epoch that has begun in the log, with or without records
  * @param checkpointedEnd the high watermark in the log directory's checkpoint
  * @param checkpointedEpoch the leader epoch of the record before it; -1 if that is unknown
  */
 public record LogFacts(
     LeaderEpochs epochs,
     long end,
+    int begunEpoch,
     long highWatermark,
     long checkpointedEnd,
     int checkpointedEpoch) {

@@ -181,7 +181,9 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
     long limit = state.mayBeOlderCopy() ? log.divergence() : Long.MAX_VALUE;
     long end = Math.min(log.end(), limit);
     if (state.loss().isEmpty()) {
-      return new LogEnd(log.epochBefore(end), end, Condition.INTACT, log.highWatermark());
+      int last = log.epochBefore(end);
+      int begun = end == log.end() && log.begunEpoch() > last ? log.begunEpoch() : -1;
+      return new LogEnd(last, end, Condition.INTACT, log.highWatermark(), -1, begun, false);
     }
     IncompleteMark mark = state.loss().get();
     long intactEnd = Math.min(mark.intactEnd(), limit);
@@ -192,11 +194,11 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
     int epoch = log.epochBefore(offset);
     Condition condition = isDamaged ? Condition.DAMAGED : Condition.SHORTENED;
     if (isDamaged && offset > mark.committedEnd()) {
-      return new LogEnd(epoch, offset, condition, offset, epoch, false);
+      return new LogEnd(epoch, offset, condition, offset, epoch, -1, false);
     }
     int committedEpoch =
         mark.committedEnd() == log.checkpointedEnd() ? log.checkpointedEpoch() : -1;
-    return new LogEnd(epoch, offset, condition, mark.committedEnd(), committedEpoch, false);
+    return new LogEnd(epoch, offset, condition, mark.committedEnd(), committedEpoch, -1, false);
   }
 
   private PartitionImage partition() {

@@ -65,6 +65,24 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   @Test
+  public void aLaterEpochLosesToAReplicaThatHasLedSinceWithoutWriting() {
+    LogEnd led = new LogEnd(0, 20, Condition.INTACT, 5, -1, 2, false);
+    LogEnd follower = new LogEnd(0, 20, Condition.INTACT, 5);
+    LogEnd deposed = new LogEnd(1, 10, Condition.INTACT, 5);
+    offline();
+    report(1, follower);
+    report(2, led);
+    report(3, deposed);
+    assertEquals(1, partition().leader());
+
+    assertEquals(
+        "it has led later still",
+        2,
+        winnerOf(led, new LogEnd(1, 10, Condition.INTACT, 5, -1, 3, false)));
+    assertEquals("it has more committed records", 2, winnerOf(led, end(1, 21)));
+  }
+
+  @Test
   public void aLogWithAnUnknownEpochIsComparedByItsEnd() {
     assertEquals(1, winnerOf(end(-1, 20), end(1, 10)));
     assertEquals(2, winnerOf(end(1, 10), end(-1, 20)));
@@ -94,7 +112,7 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void aLossIsNotedIfTheWinnerMayHaveOtherRecordsAtTheCommittedOffsets() {
-    LogEnd lostEnd = new LogEnd(0, 5, Condition.SHORTENED, 10, 2, false);
+    LogEnd lostEnd = new LogEnd(0, 5, Condition.SHORTENED, 10, 2, -1, false);
     for (int epoch : List.of(1, 2, 3)) {
       assertEquals(2, winnerOf(lostEnd, new LogEnd(epoch, 10, Condition.INTACT, 9)));
       assertEquals(

@@ -416,12 +416,12 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void afterAPowerLossALaterEpochWinsOnlyIfItContinuesTheLastLeadersLog() {
     losePowerAndRestart(1, 2);
     LeaderEpochs common = LeaderEpochs.EMPTY.with(0, 0);
-    LogFacts continued = new LogFacts(common.with(1, 10), 12, 5, 0, -1);
+    LogFacts continued = new LogFacts(common.with(1, 10), 12, -1, 5, 0, -1);
     assertEquals(Optional.empty(), evidence(2).logEnd(continued));
 
     report(1, end(0, 10, 5));
     assertEquals(Optional.of(end(1, 12, 5)), evidence(2).logEnd(continued));
-    report(2, evidence(2).logEnd(new LogFacts(common.with(1, 8), 12, 5, 0, -1)).orElseThrow());
+    report(2, evidence(2).logEnd(new LogFacts(common.with(1, 8), 12, -1, 5, 0, -1)).orElseThrow());
     unfence(3);
     ClusterImage waiting = image;
     report(3, end(0, 6, 5));

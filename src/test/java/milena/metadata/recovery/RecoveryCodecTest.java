@@ -48,17 +48,18 @@ public class RecoveryCodecTest extends JUnitSuite {
         "INCOMPLETE=1,baseline=2");
     assertStored(
         STOPPED,
-        new Comparing(LogEnds.NONE.with(1, new LogEnd(3, 100, Condition.DAMAGED, 120, 4, false))),
-        "INCOMPLETE=1,end.1=101 3 99 120 1 4");
+        new Comparing(
+            LogEnds.NONE.with(1, new LogEnd(3, 100, Condition.DAMAGED, 120, 4, -1, false))),
+        "INCOMPLETE=1,end.1=101 3 99 120 1 4 -1");
     assertStored(
         STOPPED,
         new AfterPowerLoss(ends, 1, Set.of(3)),
-        "end.2=102 3 100 90 0 -1,baseline=1,AWAITED=3");
+        "end.2=102 3 100 90 0 -1 -1,baseline=1,AWAITED=3");
     assertStored(STOPPED, new Undeleted(LogEnds.NONE, Set.of(2, 1)), "KEPT=1 2");
     assertStored(
         STOPPED,
         new Disputed(ends, 3, claim, Set.of(2, 1), OptionalInt.of(1)),
-        "WITNESSES=1 2,end.2=102 3 100 90 0 -1,baseline=1,dispute=3 1 3 80");
+        "WITNESSES=1 2,end.2=102 3 100 90 0 -1 -1,baseline=1,dispute=3 1 3 80");
   }
 
   @Test
@@ -85,7 +86,8 @@ public class RecoveryCodecTest extends JUnitSuite {
   public void logEndsOfEarlierReleasesKeepTheirRank() {
     assertEquals(new LogEnd(3, 100, Condition.DAMAGED, 100), ofEarlierRelease(3, 99, 100));
     assertEquals(new LogEnd(3, 99, Condition.SHORTENED, 101), ofEarlierRelease(3, 99, 101));
-    assertEquals(new LogEnd(3, 12, Condition.SHORTENED, 8, -1, true), ofEarlierRelease(-4, -13, 8));
+    assertEquals(
+        new LogEnd(3, 12, Condition.SHORTENED, 8, -1, -1, true), ofEarlierRelease(-4, -13, 8));
     assertEquals(
         new Comparing(LogEnds.NONE.with(1, new LogEnd(3, 100, Condition.DAMAGED, 100))),
         read(STOPPED, "INCOMPLETE=1,end.1=101 3 99 100").state());
@@ -106,7 +108,7 @@ public class RecoveryCodecTest extends JUnitSuite {
       for (long committedEnd = 0; committedEnd < 4; committedEnd++) {
         LogEnd end =
             new LogEnd(
-                0, 1, condition, committedEnd, condition == Condition.INTACT ? -1 : 2, false);
+                0, 1, condition, committedEnd, condition == Condition.INTACT ? -1 : 2, 3, false);
         assertEquals(end, LogReport.of(ID, 5, end).decode());
         assertEquals(end.diverged(), LogReport.of(ID, 5, end.diverged()).decode());
       }

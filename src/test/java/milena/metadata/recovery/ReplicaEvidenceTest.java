@@ -41,7 +41,7 @@ public class ReplicaEvidenceTest extends JUnitSuite {
   private static final ReplicaState SHORTENED =
       new Incomplete(new IncompleteMark(7, 9, 700, 5), 7, List.of(), false);
 
-  private static final LogFacts LOG = new LogFacts(LeaderEpochs.EMPTY.with(3, 0), 7, 7, 0, -1);
+  private static final LogFacts LOG = new LogFacts(LeaderEpochs.EMPTY.with(3, 0), 7, -1, 7, 0, -1);
 
   private PartitionImage partition =
       Images.partition(1, 2, 3).ledBy(1, List.of(1, 2)).withLeaderEpoch(5);
@@ -93,7 +93,7 @@ public class ReplicaEvidenceTest extends JUnitSuite {
 
   @Test
   public void aClaimIsAsCertainAsItsVerdict() {
-    LogFacts log = new LogFacts(LeaderEpochs.EMPTY.with(2, 0).with(3, 7), 9, 9, 0, -1);
+    LogFacts log = new LogFacts(LeaderEpochs.EMPTY.with(2, 0).with(3, 7), 9, -1, 9, 0, -1);
     assertEquals(new Claim(true, 2, 7), ReplicaEvidence.claim(COMMITTED, Verdict.KEEP, log));
     assertFalse(ReplicaEvidence.claim(COMMITTED, Verdict.KEEP_IN_DOUBT, log).isCertain());
   }
@@ -140,10 +140,10 @@ public class ReplicaEvidenceTest extends JUnitSuite {
     LeaderEpochs history = LeaderEpochs.EMPTY.with(2, 0).with(3, 8);
     assertEquals(
         Optional.of(new LogEnd(3, 12, Condition.INTACT, 9)),
-        at(3).logEnd(new LogFacts(history, 12, 9, 0, -1)));
+        at(3).logEnd(new LogFacts(history, 12, -1, 9, 0, -1)));
     assertEquals(
-        Optional.of(new LogEnd(3, 12, Condition.INTACT, 8, -1, true)),
-        at(3).logEnd(new LogFacts(history, 12, 8, 0, -1)));
+        Optional.of(new LogEnd(3, 12, Condition.INTACT, 8, -1, -1, true)),
+        at(3).logEnd(new LogFacts(history, 12, -1, 8, 0, -1)));
   }
 
   @Test

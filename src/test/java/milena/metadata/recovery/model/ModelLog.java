@@ -10,8 +10,13 @@ import milena.log.segment.LeaderEpochs;
  * @param epochs the leader epoch at each offset, including the deleted ones
  * @param start the log start offset
  * @param hasHole whether the record at the start is missing
+ * @param begunEpoch the epoch in which its replica has led since the last record; else -1
  */
-record ModelLog(List<Integer> epochs, int start, boolean hasHole) {
+record ModelLog(List<Integer> epochs, int start, boolean hasHole, int begunEpoch) {
+  ModelLog(List<Integer> epochs, int start, boolean hasHole) {
+    this(epochs, start, hasHole, -1);
+  }
+
   static final ModelLog EMPTY = new ModelLog(List.of(), 0, false);
 
   record Entry(int offset, int epoch) {}
@@ -59,6 +64,10 @@ record ModelLog(List<Integer> epochs, int start, boolean hasHole) {
     return history;
   }
 
+  ModelLog begin(int epoch) {
+    return end() > start ? new ModelLog(epochs, start, hasHole, epoch) : this;
+  }
+
   ModelLog plus(int epoch) {
     List<Integer> longer = new ArrayList<>(epochs);
     longer.add(epoch);
@@ -76,8 +85,11 @@ record ModelLog(List<Integer> epochs, int start, boolean hasHole) {
 
   /** After fetching all that the leader has beyond this log. */
   ModelLog continuedBy(ModelLog leaders) {
+    if (end() == leaders.end()) {
+      return startingAt(leaders.start);
+    }
     return end() <= leaders.start
-        ? leaders
+        ? new ModelLog(leaders.epochs, leaders.start, leaders.hasHole)
         : new ModelLog(leaders.epochs, start, hasHole).startingAt(leaders.start);
   }
 }

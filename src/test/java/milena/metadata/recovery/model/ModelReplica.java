@@ -60,7 +60,13 @@ record ModelReplica(
   }
 
   LogFacts facts() {
-    return new LogFacts(log.history(), log.end(), highWatermark, checkpoint.end, checkpoint.epoch);
+    return new LogFacts(
+        log.history(),
+        log.end(),
+        log.begunEpoch(),
+        highWatermark,
+        checkpoint.end,
+        checkpoint.epoch);
   }
 
   /** The records that consumers can read here. */
@@ -86,7 +92,8 @@ record ModelReplica(
   }
 
   ModelReplica leading(int epoch) {
-    return new ModelReplica(true, log, highWatermark, checkpoint, state, mark, epoch, secret)
+    return new ModelReplica(
+            true, log.begin(epoch), highWatermark, checkpoint, state, mark, epoch, secret)
         .on(new ReplicaTransition.Leads());
   }
 
