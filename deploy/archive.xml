@@ -13,14 +13,28 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>deploy/image</directory>
+      <outputDirectory>deploy/image</outputDirectory>
+      <excludes>
+        <exclude>build</exclude>
+      </excludes>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>.</directory>
       <outputDirectory>.</outputDirectory>
       <includes>
+        <include>.dockerignore</include>
         <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
+        <include>Dockerfile</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
         <include>README.md</include>
+        <include>SECURITY.md</include>
         <include>application.conf</include>
+        <include>compose*.yaml</include>
         <include>config/**</include>
         <include>docs/**</include>
         <include>deploy/**</include>

@@ -9,10 +9,15 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.IntPredicate;
 import milena.cli.client.UsageError;
+import milena.cli.client.demo.DemoShop;
 import milena.common.FileErrors;
 import milena.common.config.TierConfig;
 import milena.node.CannotStart;
 import milena.node.MilenaNode;
+import milena.node.logging.LogbackLevels;
+import milena.node.settings.HttpSettings;
+import milena.node.settings.RestSettings;
+import milena.node.settings.Settings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -23,7 +28,7 @@ import picocli.CommandLine.Option;
       "Runs a cluster on this machine until Ctrl-C (default: one node).",
       "The web console is on http://127.0.0.1:9404, or on a free port if that one is taken;"
           + " more nodes use the following ports. --set milena.http.listener=HOST:PORT moves it,"
-          + " and an empty value turns it off.",
+          + " and an empty value turns it off. It is writable while it stays on loopback.",
       "The schema registry is on http://127.0.0.1:8081; milena.rest.listener works the same way."
     },
     mixinStandardHelpOptions = true)
@@ -69,6 +74,12 @@ final class DevCommand implements Callable<Integer> {
   private boolean isTiered;
 
   @Option(
+      names = "--demo",
+      description =
+          "Run a sample application: orders with a schema, a healthy consumer group and a slow one.")
+  private boolean isDemo;
+
+  @Option(
       names = "--set",
       paramLabel = "NAME=VALUE",
       description = "A setting for all nodes. Repeatable.")
@@ -96,11 +107,19 @@ final class DevCommand implements Callable<Integer> {
     IntPredicate isKafkaPort = each -> DevCluster.usesPort(nodes, port, each);
     DevPorts console = DevPorts.of(DevPorts.Service.CONSOLE, settings, nodes, isKafkaPort);
     DevPorts registry = DevPorts.of(DevPorts.Service.REGISTRY, settings, nodes, isKafkaPort);
+    if (isDemo && !registry.isOn()) {
+      throw new UsageError(
+          "--demo needs the schema registry; don't turn off " + RestSettings.LISTENER + ".");
+    }
+    if (console.isOnLoopback()
+        && !Settings.of(settings).local().given().containsKey(HttpSettings.WRITE)) {
+      settings.put(HttpSettings.WRITE, "true");
+    }
     if (nodes > 1) {
       DevCluster cluster = new DevCluster(nodes, port, data, settings, console, registry);
       return cluster.run(
           () ->
-              tell(
+              onUp(
                   nodes + " nodes",
                   cluster.bootstrapServers(),
                   cluster.consoles(),
@@ -113,7 +132,7 @@ final class DevCommand implements Callable<Integer> {
     return ProcessNode.run(
         builder,
         node ->
-            tell(
+            onUp(
                 "one node",
                 node.bootstrapServers(),
                 node.httpAddress().map(bound -> console.url(bound.getPort())).stream().toList(),
@@ -157,7 +176,18 @@ final class DevCommand implements Callable<Integer> {
         : List.of();
   }
 
-  private void tell(String size, String servers, List<String> consoles, String registries) {
+  /** Returns what to try first. */
+  private List<String> firstSteps(String at) {
+    if (!isDemo) {
+      return List.of(
+          "    bin/milena produce greetings hello" + at, "    bin/milena consume greetings" + at);
+    }
+    return List.of(
+        "    bin/milena consume " + DemoShop.TOPIC + " --follow" + at,
+        "    bin/milena groups describe " + DemoShop.SLOW_GROUP + at);
+  }
+
+  private void onUp(String size, String servers, List<String> consoles, String registries) {
     String first = servers.split(",")[0];
     String at = first.equals("127.0.0.1:9092") ? "" : " -b " + first;
     System.out.println(
@@ -171,12 +201,20 @@ final class DevCommand implements Callable<Integer> {
             "    data            " + data.toAbsolutePath().normalize(),
             "",
             "  Try, in another terminal:",
-            "    bin/milena produce greetings hello" + at,
-            "    bin/milena consume greetings" + at,
+            String.join(System.lineSeparator(), firstSteps(at)),
             "  or any Kafka client or tool with bootstrap server " + servers + ".",
             ""));
+    if (isDemo && !consoles.isEmpty()) {
+      System.out.printf(
+          "  See why a consumer lags: %s/#group?name=%s%n%n", consoles.get(0), DemoShop.SLOW_GROUP);
+    }
     tiering(at).forEach(System.out::println);
     System.out.printf("  Ctrl-C stops it; the data stays in %s.%n%n", data);
     System.out.flush();
+    if (isDemo) {
+      // The demo's clients would warn of each node that stops, in the middle of the nodes' log.
+      LogbackLevels.ofThisProcess().set("org.apache.kafka.clients", "ERROR");
+      DemoShop.start(servers, registries);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package milena.cli;
 
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +66,13 @@ record DevPorts(Service service, Optional<HttpPort> first, boolean takesAnyPort)
 
   boolean isOn() {
     return first.isPresent();
+  }
+
+  boolean isOnLoopback() {
+    return first
+        .map(each -> each.address().getAddress())
+        .filter(InetAddress::isLoopbackAddress)
+        .isPresent();
   }
 
   /** The settings of a node, whose ids begin at 1. */

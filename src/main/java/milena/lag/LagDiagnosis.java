@@ -112,6 +112,6 @@ public record LagDiagnosis(long behindMs, ConsumerStats pace) {
     }
     return pace.readPerSecond() > pace.writtenPerSecond()
         ? "it catches up"
-        : "its client takes " + Amounts.time(pace.roundMs()) + " a round";
+        : "the application takes " + Amounts.time(pace.roundMs()) + " between fetches";
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
@@ -32,6 +33,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.junit.rules.Timeout;
 import org.scalatestplus.junit.JUnitSuite;
+import org.yaml.snakeyaml.Yaml;
 
 /** The archive, unpacked into a folder of its own and used through Apache Kafka's scripts. */
 @Category(Slow.class)
@@ -103,6 +105,30 @@ public class ArchiveIT extends JUnitSuite {
     awaitLine(" is up ");
     script("server-stop", "");
     assertEquals(0, node.waitFor());
+  }
+
+  @Test
+  public void theComposeFilesHaveValidSettingsForTheEntryPoint() throws Exception {
+    assertTrue(Files.exists(home.resolve("Dockerfile")));
+    for (String file : List.of("compose.yaml", "compose.three-nodes.yaml")) {
+      Map<String, Map<String, Map<String, Map<String, String>>>> compose =
+          new Yaml().load(Files.readString(home.resolve(file)));
+      Map<String, String> last =
+          new TreeMap<>(compose.get("services")).lastEntry().getValue().get("environment");
+      Path settings = home.resolve("compose.properties");
+      Files.writeString(settings, Shell.run(last, home.resolve("deploy/image/settings"), home));
+      String checked =
+          Shell.run(
+              Map.of(),
+              home.resolve("bin/milena"),
+              "start",
+              "--check",
+              "--config",
+              settings,
+              "--set",
+              "log.dirs=" + home.resolve("data"));
+      assertEquals(checked, 1, checked.lines().count());
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -128,6 +129,29 @@ public class CommandLineIT extends JUnitSuite {
     nodes.destroy();
     assertTrue(nodes.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, nodes.exitValue());
+  }
+
+  @Test
+  public void theDemoHasASlowGroupWhoseLagTheWritableConsoleExplains() throws Exception {
+    Process node =
+        milena("dev", "--demo", "--port", "0", "--set", "milena.http.listener=127.0.0.1:0");
+    String api = awaitLine(node, "See why a consumer lags: ").replaceAll(".* (.*)#.*", "$1api/");
+    Await.until(
+        "the diagnosis",
+        () -> get(api + "group?name=demo-shipping").contains("the application takes"));
+    assertTrue(get(api + "group?name=demo-billing").contains("billing-1"));
+    assertTrue("decoded", get(api + "topic/records?name=demo-orders").contains("quantity"));
+    assertTrue(get(api + "session").contains("\"write\":true"));
+  }
+
+  private static String get(String url) throws IOException {
+    HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
+    try (InputStream in =
+        connection.getResponseCode() == 200
+            ? connection.getInputStream()
+            : connection.getErrorStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   private int workingConsoles(Process dev) throws IOException {

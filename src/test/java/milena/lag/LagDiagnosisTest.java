@@ -37,7 +37,7 @@ public class LagDiagnosisTest extends JUnitSuite {
             + " the time",
         new ConsumerStats(3, NOW - 7_300_000, 60_000, 0, 0, 0, 0, 0, 0, 100));
     says(
-        "behind by 30 s; reads 2.0 kB/s while 5.0 kB/s come in; its client takes 900 ms a round",
+        "behind by 30 s; reads 2.0 kB/s while 5.0 kB/s come in; the application takes 900 ms between fetches",
         pace(30_000, 2_000, 5_000, 900, 0, 10, 5));
     says(
         "behind by 30 s; its client has fetched these records and is processing them",

@@ -12,6 +12,7 @@ import milena.common.config.LocalConfig;
 public record HttpSettings(HttpPort port, boolean mayWrite) {
   public static final String LISTENER = "milena.http.listener";
   public static final String ANY_PORT_IF_TAKEN = "milena.http.any-port-if-taken";
+  public static final String WRITE = "milena.http.write";
 
   /**
    * Empty if the node has no such port.
@@ -20,6 +21,6 @@ public record HttpSettings(HttpPort port, boolean mayWrite) {
    */
   public static Optional<HttpSettings> of(LocalConfig local) {
     return HttpPort.of(local, LISTENER, ANY_PORT_IF_TAKEN)
-        .map(port -> new HttpSettings(port, local.flag("milena.http.write")));
+        .map(port -> new HttpSettings(port, local.flag(WRITE)));
   }
 }

@@ -1,0 +1,2 @@
+/** The sample application of {@code milena dev --demo}. */
+package milena.cli.client.demo;
