@@ -1,14 +1,15 @@
 package milena.cli.client.demo;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
+import milena.cli.client.Json;
 import milena.common.threads.Threads;
-import milena.schemas.cli.SchemaRegistration;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -16,7 +17,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
@@ -30,17 +30,6 @@ public final class DemoShop {
 
   private static final long ORDER_INTERVAL_MS = 25;
   private static final long SHIPPING_MS = 100;
-
-  private static final String SCHEMA =
-      """
-      {"type": "record", "name": "Order", "namespace": "demo", "fields": [
-        {"name": "id", "type": "long"},
-        {"name": "customer", "type": {"type": "record", "name": "Customer", "fields": [
-          {"name": "name", "type": "string"},
-          {"name": "country", "type": "string"}]}},
-        {"name": "item", "type": "string"},
-        {"name": "quantity", "type": "int"}]}
-      """;
 
   private static final List<Map.Entry<String, String>> CUSTOMERS =
       List.of(
@@ -60,7 +49,7 @@ public final class DemoShop {
           "retention.ms", "86400000", "retention.bytes", "67108864", "segment.bytes", "16777216");
 
   private interface Client {
-    void run() throws InterruptedException, ExecutionException;
+    void run() throws IOException, InterruptedException, ExecutionException;
   }
 
   private final String servers;
@@ -72,8 +61,8 @@ public final class DemoShop {
   }
 
   /** Returns at once. A client that fails prints why, and leaves the cluster running. */
-  public static void start(String bootstrapServers, String registryUrl) {
-    DemoShop shop = new DemoShop(bootstrapServers, registryUrl);
+  public static void start(String bootstrapServers, String registryUrls) {
+    DemoShop shop = new DemoShop(bootstrapServers, registryUrls.split(",")[0]);
     start("checkout", shop::open);
   }
 
@@ -83,19 +72,18 @@ public final class DemoShop {
         () -> {
           try {
             client.run();
-          } catch (InterruptedException | ExecutionException | RuntimeException e) {
+          } catch (IOException | InterruptedException | ExecutionException | RuntimeException e) {
             System.err.println("milena: The demo's " + name + " has stopped: " + e.getMessage());
           }
         });
   }
 
-  private void open() throws InterruptedException, ExecutionException {
+  private void open() throws IOException, InterruptedException, ExecutionException {
     createTopic();
-    Function<String, byte[]> encoder =
-        SchemaRegistration.register(registry, TOPIC + "-value", SCHEMA);
+    OrderSerializer serializer = OrderSerializer.register(registry, TOPIC);
     start("billing", () -> consume(HEALTHY_GROUP, "billing-1", 0));
     start("shipping", () -> consume(SLOW_GROUP, "shipping-1", SHIPPING_MS));
-    produce(encoder);
+    produce(serializer);
   }
 
   private void createTopic() throws InterruptedException, ExecutionException {
@@ -109,24 +97,22 @@ public final class DemoShop {
     }
   }
 
-  private void produce(Function<String, byte[]> encoder)
-      throws InterruptedException, ExecutionException {
+  private void produce(OrderSerializer serializer) throws InterruptedException, ExecutionException {
     Map<String, Object> settings =
         Map.of("bootstrap.servers", servers, "client.id", "checkout", "linger.ms", 0);
     Random random = new Random();
-    try (var producer =
-        new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer())) {
+    try (var producer = new KafkaProducer<>(settings, new StringSerializer(), serializer)) {
       for (long id = 1; ; id++) {
         var customer = CUSTOMERS.get(random.nextInt(CUSTOMERS.size()));
-        String order =
-            "{\"id\": %s, \"customer\": {\"name\": \"%s\", \"country\": \"%s\"}, \"item\": \"%s\", \"quantity\": %s}"
-                .formatted(
-                    id,
-                    customer.getKey(),
-                    customer.getValue(),
-                    ITEMS.get(random.nextInt(ITEMS.size())),
-                    1 + random.nextInt(9));
-        producer.send(new ProducerRecord<>(TOPIC, customer.getKey(), encoder.apply(order))).get();
+        ObjectNode order = Json.object().put("id", id);
+        order
+            .putObject("customer")
+            .put("name", customer.getKey())
+            .put("country", customer.getValue());
+        order
+            .put("item", ITEMS.get(random.nextInt(ITEMS.size())))
+            .put("quantity", 1 + random.nextInt(9));
+        producer.send(new ProducerRecord<>(TOPIC, customer.getKey(), order)).get();
         Thread.sleep(ORDER_INTERVAL_MS);
       }
     }
@@ -151,7 +137,7 @@ public final class DemoShop {
             200,
             "max.poll.records",
             10,
-            // With the default, it would fetch a quarter of an hour's work at once.
+            // With the default, the slow group would fetch many minutes of work at once.
             "max.partition.fetch.bytes",
             1024);
     var bytes = new ByteArrayDeserializer();
