@@ -81,5 +81,5 @@ for name in "${rows[@]}"; do row "$name"; done
 report
 if [ $# = 0 ]; then
   cp "$out" "$here/replicated.jsonl"
-  "$here/report.py" "$here/results.jsonl" "$home/docs"
+  "$here/report.py" "$here/results.jsonl" "$home/docs/reference"
 fi

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Milena beside Apache Kafka. Without arguments, it writes docs/benchmarks.md. See README.md.
+# Measures Milena beside Apache Kafka. Without arguments, it writes docs/reference/benchmarks.md. See README.md.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
@@ -146,6 +146,6 @@ done
 if [ $# -gt 0 ]; then
   report
 else
-  "$here/report.py" "$out" "$home/docs"
+  "$here/report.py" "$out" "$home/docs/reference"
   cp "$out" "$here/results.jsonl"
 fi

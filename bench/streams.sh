@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Milena's streams beside Alpakka Kafka. Without arguments, it updates docs/benchmarks.md. See README.md.
+# Measures Milena's streams beside Alpakka Kafka. Without arguments, it updates docs/reference/benchmarks.md. See README.md.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
@@ -130,5 +130,5 @@ done
 report
 if [ $# = 0 ]; then
   cp "$out" "$here/streams.jsonl"
-  "$here/report.py" "$here/results.jsonl" "$home/docs"
+  "$here/report.py" "$here/results.jsonl" "$home/docs/reference"
 fi

@@ -62,9 +62,10 @@ public class DocumentsTest extends JUnitSuite {
             all(
                 "(?<=`)[A-Z][a-z]\\w+(?=[`.])",
                 page("docs/architecture.md")
-                    + page("docs/actors.md")
-                    + page("docs/limits.md")
-                    + page("docs/changing.md")));
+                    + page("docs/internals/actors.md")
+                    + page("docs/reference/limits.md")
+                    + page("docs/internals/limits.md")
+                    + page("docs/internals/changing.md")));
     named.removeAll(OF_LIBRARIES);
     ProductClasses.get().forEach(type -> named.remove(type.getSimpleName()));
     try (var tests = Files.walk(Path.of("src/test/java"))) {
@@ -76,7 +77,7 @@ public class DocumentsTest extends JUnitSuite {
   @Test
   @Category(Slow.class)
   public void everyActorIsListed() throws IOException {
-    String actors = section(page("docs/actors.md"), "Actors");
+    String actors = section(page("docs/internals/actors.md"), "Actors");
     Set<String> missing =
         ProductClasses.get().stream()
             .filter(DocumentsTest::isActor)
@@ -107,9 +108,12 @@ public class DocumentsTest extends JUnitSuite {
   }
 
   @Test
-  public void theReadmeLinksToEveryPage() throws IOException {
-    List<Path> missing = new ArrayList<>(markdownFiles("docs", 1));
-    Markdown.relativeLinks(page("README.md")).forEach(link -> missing.remove(Path.of(link)));
+  public void theIndexLinksToEveryPage() throws IOException {
+    Path index = Path.of("docs/README.md");
+    List<Path> missing = new ArrayList<>(markdownFiles("docs", Integer.MAX_VALUE));
+    missing.remove(index);
+    Markdown.relativeLinks(Files.readString(index))
+        .forEach(link -> missing.remove(index.resolveSibling(link)));
     assertEquals(List.of(), missing);
   }
 

@@ -20,8 +20,9 @@ import milena.metrics.Family;
 import milena.testing.ProductClasses;
 
 /**
- * Generates the tables of docs/metrics.md. A running node exports only the metrics of features that
- * are in use, so this class collects every {@link Family} that a constant refers to instead.
+ * Generates the tables of docs/reference/metrics.md. A running node exports only the metrics of
+ * features that are in use, so this class collects every {@link Family} that a constant refers to
+ * instead.
  */
 final class MetricsTables {
   private final Set<Object> reached = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -24,7 +24,7 @@ public class ReferencePagesTest extends JUnitSuite {
   @Test
   @Category(Slow.class)
   public void theMetricsReferenceIsUpToDate() throws Exception {
-    check(Path.of("docs/metrics.md"), MetricsTables.all());
+    check(Path.of("docs/reference/metrics.md"), MetricsTables.all());
   }
 
   private static void check(Path file, Map<String, String> tables) throws IOException {

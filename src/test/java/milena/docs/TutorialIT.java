@@ -85,12 +85,12 @@ public class TutorialIT extends JUnitSuite {
   /** A real scrape also finds metrics that {@link MetricsTables} has overlooked. */
   private void checkConsoleAndMetrics() throws IOException {
     assertTrue(run("curl -sf $console/").contains("<title>"));
-    String reference = Files.readString(Path.of("docs/metrics.md"));
+    String reference = Files.readString(Path.of("docs/reference/metrics.md"));
     List<String> names =
         Markdown.find("# HELP (\\w+)", run("curl -sf $console/metrics?partitions=true"));
     assertFalse(names.isEmpty());
     assertEquals(
-        "Missing in docs/metrics.md",
+        "Missing in docs/reference/metrics.md",
         List.of(),
         names.stream().filter(name -> !reference.contains(Markdown.code(name))).toList());
   }

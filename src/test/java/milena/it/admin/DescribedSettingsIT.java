@@ -56,7 +56,7 @@ public class DescribedSettingsIT extends JUnitSuite {
   private static final Set<String> LOCAL =
       Set.of("listeners", "log.dirs", "controller.quorum.voters");
 
-  /** The differences that docs/compatibility.md lists. */
+  /** The differences that docs/reference/compatibility.md lists. */
   private static final Set<String> INTENDED =
       Set.of(
           "broker.heartbeat.interval.ms",

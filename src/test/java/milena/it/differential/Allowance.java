@@ -8,7 +8,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /**
  * A permitted difference from Kafka.
  *
- * @param sentence the words in docs/compatibility.md that describe the difference
+ * @param sentence the words in docs/reference/compatibility.md that describe the difference
  */
 record Allowance(String sentence, Scope scope, Predicate<Mismatch> covers) {
   enum Scope {

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The differences in docs/compatibility.md that the generators reach, by section of that page. */
+/**
+ * The differences in docs/reference/compatibility.md that the generators reach, by section of that
+ * page.
+ */
 final class Allowances {
   static final List<Allowance> ALL =
       Stream.of(unusualRequests(), producers(), groups(), shareGroups(), configuration())

@@ -14,7 +14,7 @@ public class AllowancesTest extends JUnitSuite {
   @Test
   public void everyAllowanceQuotesTheCompatibilityPage() throws IOException {
     String page =
-        Files.readString(TestBroker.PROJECT.resolve("docs/compatibility.md"))
+        Files.readString(TestBroker.PROJECT.resolve("docs/reference/compatibility.md"))
             .replaceAll("\\s+", " ");
     assertEquals(
         List.of(),

@@ -21,11 +21,11 @@ import org.junit.ClassRule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** docs/compatibility.md says what the node advertises, and names tests that exist. */
+/** docs/internals/conformance.md says what the node advertises, and names tests that exist. */
 public class CompatibilityIT extends JUnitSuite {
   @ClassRule public static final BrokerRule kafka = BrokerRule.shared();
 
-  private static final Path PAGE = TestBroker.PROJECT.resolve("docs/compatibility.md");
+  private static final Path PAGE = TestBroker.PROJECT.resolve("docs/internals/conformance.md");
 
   /** A row of the table: key, name, Kafka's versions, ours, the tests. */
   private static final Pattern ROW =

@@ -49,7 +49,7 @@ public class NewerKafkaIT extends JUnitSuite {
       levels(kafka);
     }
     assertTrue(
-        "Kafka %s has what Milena lacks. See \"Follow a newer Kafka\" in docs/changing.md.%n%s"
+        "Kafka %s has what Milena lacks. See \"Follow a newer Kafka\" in docs/internals/changing.md.%n%s"
             .formatted(KafkaLibrary.VERSION, String.join("\n", work)),
         work.isEmpty());
   }
