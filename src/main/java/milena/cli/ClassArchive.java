@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains the JVM's class-data archive, which halves the CPU time of a start. {@code bin/milena}
- * passes the archive to the JVM. The build makes one for its checkout. If there is none, the first
- * start lists the classes it loads. When the node serves, another process builds the archive from
- * that list, and from the build's list of the classes that a cluster loads.
+ * Maintains the JVM's class-data archive, which halves the CPU time of a start and of a command.
+ * {@code bin/milena} passes the archive to the JVM. The build makes one for its checkout. If there
+ * is none, the first start lists the classes it loads. When the node serves, another process builds
+ * the archive from that list, and from the build's list of the classes that a cluster loads.
  */
 final class ClassArchive {
   /** The system property with the archive's path, whether the file exists or not. */

@@ -1,10 +1,15 @@
 package milena.cli;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import milena.backup.cli.BackupCommand;
 import milena.backup.cli.RestoreCommand;
 import milena.balancer.cli.BalancerCommand;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.ProfilesCommand;
 import milena.cli.client.UsageError;
 import milena.cli.client.admin.AclsCommand;
 import milena.cli.client.admin.ConfigsCommand;
@@ -24,13 +29,15 @@ import milena.encryption.cli.KeysCommand;
 import milena.mirror.cli.MirrorCommand;
 import milena.node.NativeLibraries;
 import milena.schemas.cli.SchemasCommand;
-import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.IHelpSectionRenderer;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -42,41 +49,110 @@ import picocli.CommandLine.UnmatchedArgumentException;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
-    subcommands = {
-      StartCommand.class,
-      DevCommand.class,
-      TopicsCommand.class,
-      ProduceCommand.class,
-      ConsumeCommand.class,
-      SchemasCommand.class,
-      GroupsCommand.class,
-      TransactionsCommand.class,
-      ConfigsCommand.class,
-      AclsCommand.class,
-      UsersCommand.class,
-      QuotasCommand.class,
-      ClusterCommand.class,
-      ReassignCommand.class,
-      BalancerCommand.class,
-      LogCommand.class,
-      KeysCommand.class,
-      ImportCommand.class,
-      BackupCommand.class,
-      MirrorCommand.class,
-      RestoreCommand.class,
-      RecoverCommand.class,
-      PerfCommand.class,
-      Main.CompletionCommand.class,
-      Main.VersionCommand.class
+    footer = {
+      "",
+      "To begin:",
+      "  milena dev           runs one node on 127.0.0.1:9092, with its data in ./data",
+      "                       --demo: with sample traffic; --nodes 3: a cluster",
+      "  milena help COMMAND  explains a command",
+      "  milena class-archive makes commands start faster where no node has run",
+      "",
+      "Environment:",
+      "  MILENA_PROFILE    the profile to use instead of the current one",
+      "  MILENA_BOOTSTRAP  the cluster's address (default 127.0.0.1:9092)",
+      "  MILENA_REGISTRY   the schema registry's URL",
+      "  JAVA_HOME         the JDK (17 or later) to use; else the java on the PATH",
+      "  MILENA_HEAP       the JVM's heap, as in -Xmx (default 1g)",
+      "  MILENA_OPTS       more JVM options; a heap size or collector replaces ours",
+      "  JMX_PORT          local port on which 'start' serves its metrics over JMX",
+      "  CLASSPATH         jars of plugins; or put them into libs/",
+      "  KAFKA_OPTS, KAFKA_HEAP_OPTS, KAFKA_JVM_PERFORMANCE_OPTS, KAFKA_GC_LOG_OPTS,",
+      "  KAFKA_JMX_OPTS    more JVM options for 'start', as with Apache Kafka"
     })
 final class Main implements Runnable {
+  private record Section(String heading, Class<?>... commands) {}
+
+  /** The only list of commands: the help, the completion and the reference come from it. */
+  private static final List<Section> SECTIONS =
+      List.of(
+          new Section("Nodes", DevCommand.class, StartCommand.class),
+          new Section(
+              "Any Kafka cluster",
+              TopicsCommand.class,
+              ProduceCommand.class,
+              ConsumeCommand.class,
+              GroupsCommand.class,
+              SchemasCommand.class,
+              ConfigsCommand.class,
+              TransactionsCommand.class,
+              AclsCommand.class,
+              UsersCommand.class,
+              QuotasCommand.class,
+              ClusterCommand.class,
+              ReassignCommand.class,
+              BalancerCommand.class,
+              MirrorCommand.class,
+              BackupCommand.class,
+              PerfCommand.class),
+          new Section(
+              "Files",
+              LogCommand.class,
+              KeysCommand.class,
+              ImportCommand.class,
+              RestoreCommand.class,
+              RecoverCommand.class),
+          new Section(
+              "This tool", ProfilesCommand.class, CompletionCommand.class, VersionCommand.class));
+
   @Spec private CommandSpec spec;
 
   private Main() {}
 
+  /**
+   * Creates the parser. It has only the command that this word names, if there is one, because
+   * reading the annotations of all takes longer than most commands run.
+   */
+  static CommandLine commandLine(String word) {
+    CommandLine line = new CommandLine(new Main());
+    List<Class<?>> all = SECTIONS.stream().flatMap(each -> Stream.of(each.commands())).toList();
+    // A plural name also works in the singular.
+    Optional<Class<?>> named =
+        all.stream().filter(each -> List.of(word, word + "s").contains(nameOf(each))).findFirst();
+    if (named.isPresent()) {
+      String name = nameOf(named.get());
+      line.addSubcommand(
+          name, named.get(), name.equals(word) ? new String[0] : new String[] {word});
+    } else {
+      all.forEach(line::addSubcommand);
+      Map<String, IHelpSectionRenderer> help = line.getHelpSectionMap();
+      help.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+      help.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::commandList);
+    }
+    KafkaSpellings.addTo(line.getCommandSpec());
+    return line;
+  }
+
+  /** Lists each command with the first sentence of its description. */
+  private static String commandList(Help help) {
+    StringBuilder text = new StringBuilder();
+    for (Section section : SECTIONS) {
+      Map<String, String> commands = new LinkedHashMap<>();
+      for (Class<?> command : section.commands()) {
+        String description = String.join(" ", command.getAnnotation(Command.class).description());
+        commands.put("%-12s".formatted(nameOf(command)), description.split("(?<=\\.) ")[0]);
+      }
+      text.append("%n%s:%n".formatted(section.heading())).append(help.createTextTable(commands));
+    }
+    return text.toString();
+  }
+
+  private static String nameOf(Class<?> command) {
+    return command.getAnnotation(Command.class).name();
+  }
+
   static int run(String... arguments) {
     NativeLibraries.chooseDirectory(List.of());
-    CommandLine line = new CommandLine(new Main());
+    CommandLine line = commandLine(arguments.length == 0 ? "" : arguments[0]);
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
           if (failure instanceof StartFailure || failure instanceof CommandFailure) {
@@ -109,7 +185,10 @@ final class Main implements Runnable {
     }
     String word = unmatched.getUnmatched().get(0);
     String name = "'" + command.qualifiedName() + "'";
-    if (!command.subcommands().isEmpty()) {
+    if (command.parent() == null) {
+      return "there is no command '" + word + "'; 'milena help' lists them";
+    }
+    if (!command.subcommands().isEmpty() && !unmatched.isUnknownOption()) {
       String known = String.join(", ", command.subcommands().keySet());
       return name + " has no '" + word + "': use one of " + known + see;
     }
@@ -128,28 +207,11 @@ final class Main implements Runnable {
   }
 
   /** Prints the version. */
-  @Command(name = "version", description = "Prints the version.")
+  @Command(name = "version", description = "Prints the version.", mixinStandardHelpOptions = true)
   static final class VersionCommand implements Runnable {
     @Override
     public void run() {
       System.out.println(new Version().getVersion()[0]);
-    }
-  }
-
-  /** Prints a completion script for the shell. */
-  @Command(
-      name = "completion",
-      description = {
-        "Prints a completion script for bash or zsh.",
-        "Put 'source <(milena completion)' into ~/.bashrc."
-      },
-      mixinStandardHelpOptions = true)
-  static final class CompletionCommand implements Runnable {
-    @Spec private CommandSpec spec;
-
-    @Override
-    public void run() {
-      System.out.print(AutoComplete.bash("milena", spec.root().commandLine()));
     }
   }
 

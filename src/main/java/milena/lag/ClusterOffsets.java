@@ -193,7 +193,8 @@ public final class ClusterOffsets {
     return offset < 0 ? end : offset;
   }
 
-  private CompletionStage<Map<TopicPartition, Long>> at(
+  /** The first offsets whose records are at least as new; negative where there is none. */
+  public CompletionStage<Map<TopicPartition, Long>> at(
       long timestampMs, Collection<TopicPartition> partitions) {
     return ask(
         partitions,

@@ -2,6 +2,7 @@ package milena.lag;
 
 import java.util.Collection;
 import java.util.List;
+import milena.common.Amounts;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
@@ -31,6 +32,14 @@ public record GroupDescription(
       String host,
       Collection<TopicPartition> partitions,
       boolean awaited) {}
+
+  /** Lists the first members by client id and host, for a message. */
+  public String memberNames() {
+    return Amounts.firstOf(
+        members.stream()
+            .map(each -> each.client() + " on " + each.host().replaceFirst("^/", ""))
+            .toList());
+  }
 
   /** Whether this describes a group, and is no error. */
   public boolean exists() {

@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import milena.common.config.ConfigLayers.SourcedValue;
+import milena.common.config.SettingUnits;
+import milena.common.config.SimilarNames;
 import milena.retention.TopicSurvey.Effective;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
@@ -54,6 +56,25 @@ public record CleanupChange(
           || compacts && !other.compacts
           || !isTiered && other.isTiered;
     }
+  }
+
+  /**
+   * Reads a change as a user has typed it, on the command line or in the console.
+   *
+   * @throws IllegalArgumentException with a message for the user
+   */
+  public static CleanupChange parse(
+      ConfigResource resource, Map<String, String> set, Collection<String> unset) {
+    return new CleanupChange(resource, SettingUnits.convert(set), unset);
+  }
+
+  /** Names the misspelt settings, which a broker accepts and ignores. */
+  public List<String> warnings() {
+    return resource.type() == ConfigResource.Type.BROKER
+        ? set.keySet().stream()
+            .flatMap(name -> SimilarNames.ofUnknownOwnSetting(name).stream())
+            .toList()
+        : List.of();
   }
 
   public boolean isOfTopic() {

@@ -31,12 +31,12 @@ public abstract class ClientCommand extends OutputCommand {
 
   @Override
   public final Integer call() throws Exception {
-    // Kafka's client logs every retry; the command prints one line with the outcome.
-    ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.OFF);
+    silenceClients();
     if (spec.parent().userObject() instanceof ClusterCommandGroup noun) {
       cluster.complete(noun.cluster);
     }
     try {
+      announce(() -> "Cluster: " + cluster.describe());
       return super.call();
     } catch (CompletionException e) {
       throw e.getCause() instanceof CommandFailure known
@@ -49,6 +49,11 @@ public abstract class ClientCommand extends OutputCommand {
         admin.close();
       }
     }
+  }
+
+  /** Kafka's client logs every retry; the command prints one line with the outcome. */
+  static void silenceClients() {
+    ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.OFF);
   }
 
   /** The command's admin client, which is closed when the command ends. */

@@ -26,16 +26,24 @@ public class ClientOptions {
   private static final int TIMEOUT_S_MAX = 1_000_000;
 
   @Option(
-      names = "--client-config",
+      names = "--profile",
+      paramLabel = "PROFILE",
+      description =
+          "A cluster of 'milena profiles' (default: $MILENA_PROFILE, or the current one).")
+  private String profile;
+
+  @Option(
+      names = {"--client-config", "--command-config"},
       paramLabel = "FILE",
       description = "Properties file with Kafka client settings, such as TLS and SASL.")
-  Path file;
+  private Path file;
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       converter = TimeoutConverter.class,
-      description = "How long to wait for a response (default 30).")
+      description =
+          "How long to wait for a response (default 30). If given, also for a closed port to open.")
   private Integer timeoutSeconds;
 
   /** Tests replace it. */
@@ -57,8 +65,13 @@ public class ClientOptions {
 
   /** Fills in options that were given before the subcommand. */
   public void complete(ClientOptions noun) {
+    profile = profile == null ? noun.profile : profile;
     file = file == null ? noun.file : file;
     timeoutSeconds = timeoutSeconds == null ? noun.timeoutSeconds : timeoutSeconds;
+  }
+
+  boolean hasTimeout() {
+    return timeoutSeconds != null;
   }
 
   public int timeoutSeconds() {
@@ -79,17 +92,74 @@ public class ClientOptions {
     return timeoutSeconds;
   }
 
-  /** Returns a copy of the settings of {@code --client-config}. */
+  /** Returns a copy of the settings of {@code --client-config}, or of the profile. */
   public Properties fileSettings() {
     if (settings == null) {
-      settings = read(file);
+      if (profile != null && file != null) {
+        throw new UsageError("Give --profile or --client-config, not both.");
+      }
+      settings =
+          Optional.ofNullable(profile)
+              .or(this::implicitProfile)
+              .map(new Profiles(environment)::settings)
+              .orElseGet(() -> read(file));
     }
     return (Properties) settings.clone();
   }
 
   /**
-   * Chooses between an address in the environment and one in {@code --client-config}. Neither wins
-   * a conflict, because a forgotten variable would send the command to the wrong cluster.
+   * Returns the settings for an address on the command line. The current profile's credentials are
+   * not meant for that address.
+   */
+  public Properties explicitSettings() {
+    return profile == null && file == null ? new Properties() : fileSettings();
+  }
+
+  /** Whether the command line says where to connect, so that the current profile doesn't apply. */
+  boolean isExplicit() {
+    return profile != null || file != null;
+  }
+
+  private Optional<String> implicitProfile() {
+    return isExplicit() ? Optional.empty() : new Profiles(environment).selected();
+  }
+
+  /** Names the origin of {@link #fileSettings}, for messages. */
+  public String source() {
+    if (profile != null) {
+      return "the profile " + profile;
+    }
+    String form =
+        environment.containsKey(Profiles.VARIABLE)
+            ? "the profile %s of " + Profiles.VARIABLE
+            : "the current profile %s";
+    return implicitProfile()
+        .map(form::formatted)
+        .orElse(file == null ? "--client-config" : "" + file);
+  }
+
+  /**
+   * Must pass before a command falls back to a local address, which nobody expects while a profile
+   * is current.
+   *
+   * @param option the option that gives the address
+   */
+  public void requireNoProfile(String option) {
+    Optional<String> selected =
+        Optional.ofNullable(profile).or(new Profiles(environment)::selected);
+    if (selected.isPresent()) {
+      throw new UsageError(
+          file == null
+              ? "The profile %s lacks this address. Give %s.".formatted(selected.get(), option)
+              : "%s replaces the profile %s, but has no address. Give %s."
+                  .formatted(file, selected.get(), option));
+    }
+  }
+
+  /**
+   * Chooses between an address in the environment and one in {@link #fileSettings}. Only {@code
+   * --profile} wins a conflict, because a forgotten variable would send the command to the wrong
+   * cluster.
    *
    * @param option the option that overrides both
    * @param areSame tells whether two addresses without a common server lead to the same cluster
@@ -103,24 +173,26 @@ public class ClientOptions {
     if (servers(inFile).isEmpty()) {
       return Optional.ofNullable(inEnvironment == null ? inFile : inEnvironment);
     }
-    if (!servers(inEnvironment).isEmpty()
+    // The comparison logs in at both addresses, so it is not for a profile's credentials.
+    if (profile == null
+        && !servers(inEnvironment).isEmpty()
         && Collections.disjoint(servers(inEnvironment), servers(inFile))
-        && !areSame.test(inEnvironment, inFile)) {
+        && (file == null || !areSame.test(inEnvironment, inFile))) {
       throw new UsageError(
           "%s is %s, but %s in %s is %s. Choose with %s, or unset the variable."
               .formatted(
                   variable,
                   String.join(",", servers(inEnvironment)),
                   setting,
-                  file,
+                  source(),
                   String.join(",", servers(inFile)),
-                  option));
+                  file == null ? "--profile or " + option : option));
     }
     return Optional.of(inFile.strip());
   }
 
   /** Splits a list of addresses, and drops the credentials and trailing slashes of URLs. */
-  private static List<String> servers(String addresses) {
+  static List<String> servers(String addresses) {
     return Stream.ofNullable(addresses)
         .flatMap(all -> Stream.of(all.replaceAll("(^|//)[^/]*@", "$1").split(",")))
         .map(each -> each.strip().replaceAll("/+$", "").toLowerCase(Locale.ROOT))
@@ -128,7 +200,7 @@ public class ClientOptions {
         .toList();
   }
 
-  /** Whether {@code --client-config} has the address of a cluster. */
+  /** Whether {@link #fileSettings} has the address of a cluster. */
   public boolean fileNamesCluster() {
     return !addressSettings().isEmpty();
   }

@@ -26,11 +26,14 @@ public final class ClusterOptions extends ClientOptions {
   public static final String VARIABLE = "MILENA_BOOTSTRAP";
 
   @Option(
-      names = {"-b", "--bootstrap"},
+      names = {"-b", "--bootstrap", "--bootstrap-server"},
       paramLabel = "HOST:PORT[,...]",
       description =
-          "Bootstrap servers (default: those of --client-config or $MILENA_BOOTSTRAP, else 127.0.0.1:9092).")
+          "Bootstrap servers (default: those of the profile, --client-config or $MILENA_BOOTSTRAP, else 127.0.0.1:9092).")
   private String bootstrap;
+
+  /** The bootstrap servers if the option is missing; null until they are needed. */
+  private String found;
 
   private boolean isChecked;
 
@@ -44,29 +47,52 @@ public final class ClusterOptions extends ClientOptions {
    * @throws UsageError when it is unclear which cluster the user means
    */
   String bootstrap() {
-    if (bootstrap == null) {
+    if (bootstrap == null && found == null) {
       if (fileNamesCluster() && !addressSettings().contains(SERVERS)) {
         throw new UsageError(
-            "%s sets %s, but this command needs %s. Add that, or give --bootstrap."
-                .formatted(file, String.join(" and ", addressSettings()), SERVERS));
+            "There is %s in %s, but this command needs %s. Add that, or give --bootstrap."
+                .formatted(String.join(" and ", addressSettings()), source(), SERVERS));
       }
-      bootstrap =
-          address("--bootstrap", VARIABLE, SERVERS, this::isOneCluster).orElse("127.0.0.1:9092");
+      found = address("--bootstrap", VARIABLE, SERVERS, this::isOneCluster).orElseGet(this::local);
     }
-    return bootstrap;
+    return bootstrap == null ? found : bootstrap;
+  }
+
+  private String local() {
+    requireNoProfile("--bootstrap");
+    return "127.0.0.1:9092";
+  }
+
+  @Override
+  boolean isExplicit() {
+    return bootstrap != null || super.isExplicit();
+  }
+
+  /** The bootstrap servers, and where they come from. */
+  String describe() {
+    if (bootstrap != null) {
+      return bootstrap;
+    }
+    String servers = bootstrap();
+    if (servers.equals(fileSettings().getProperty(SERVERS, "").strip())) {
+      return servers + ", from " + source();
+    }
+    return servers + (environment.containsKey(VARIABLE) ? ", from " + VARIABLE : ", the default");
   }
 
   /** Compares the cluster ids, since a cluster has many brokers, and a broker many names. */
   private boolean isOneCluster(String servers, String otherServers) {
     try {
       return clusterId(servers).equals(clusterId(otherServers));
-    } catch (KafkaException e) {
+    } catch (KafkaException | CommandFailure e) {
       return false;
     }
   }
 
   private String clusterId(String servers) {
-    Admin admin = Admin.create(properties(servers));
+    Properties settings = properties(servers);
+    check(settings);
+    Admin admin = Admin.create(settings);
     try {
       return Results.await(admin.describeCluster().clusterId());
     } finally {
@@ -109,12 +135,18 @@ public final class ClusterOptions extends ClientOptions {
             .toUpperCase(Locale.ROOT)
             .contains("SASL")) {
       throw new CommandFailure(
-          "sasl.mechanism in %s: write %s, not %s.".formatted(file, upperCase, mechanism));
+          "sasl.mechanism in %s: write %s, not %s.".formatted(source(), upperCase, mechanism));
     }
-    if (!settings.getProperty("security.protocol", "").toUpperCase(Locale.ROOT).contains("SSL")) {
-      PortCheck.require(List.of(bootstrap().split(",")));
-      return;
+    boolean usesTls =
+        settings.getProperty("security.protocol", "").toUpperCase(Locale.ROOT).contains("SSL");
+    if (usesTls) {
+      requireStores(settings);
     }
+    // A script that gives a timeout may be waiting for a node to start.
+    new PortCheck(usesTls, hasTimeout()).require(List.of(settings.getProperty(SERVERS).split(",")));
+  }
+
+  private void requireStores(Properties settings) {
     for (String name : List.of("ssl.truststore.location", "ssl.keystore.location")) {
       String store = settings.getProperty(name, "").strip();
       if (!store.isEmpty()) {
@@ -123,7 +155,8 @@ public final class ClusterOptions extends ClientOptions {
         } catch (IOException e) {
           throw new CommandFailure(
               "%s in %s: the file %s can't be read: %s."
-                  .formatted(name, file, Path.of(store).toAbsolutePath(), FileErrors.reason(e)));
+                  .formatted(
+                      name, source(), Path.of(store).toAbsolutePath(), FileErrors.reason(e)));
         }
       }
     }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import milena.retention.CleanupChange;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -25,6 +26,20 @@ public final class Configs {
 
   public static ConfigResource broker(int id) {
     return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
+  }
+
+  /**
+   * Reads a change from the command line.
+   *
+   * @throws UsageError if a unit doesn't fit its setting
+   */
+  public static CleanupChange change(
+      ConfigResource resource, Map<String, String> set, Collection<String> unset) {
+    try {
+      return CleanupChange.parse(resource, set, unset);
+    } catch (IllegalArgumentException e) {
+      throw new UsageError(e.getMessage());
+    }
   }
 
   /** Returns all effective settings. */

@@ -24,6 +24,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -65,6 +66,11 @@ public final class DirectBrokerClient extends AddressClient {
    */
   public Node first() {
     return await(firstToRespond());
+  }
+
+  /** Describes the brokers, and all topics that the user may see. */
+  public MetadataResponse metadata() {
+    return await(retried(() -> sendToAny(MetadataRequest.Builder.allTopics())));
   }
 
   /** If all servers fail, rejected credentials explain more than a server that is down. */

@@ -2,6 +2,7 @@ package milena.cli.client;
 
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import milena.common.ClientText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -95,5 +96,22 @@ public abstract class OutputCommand implements Callable<Integer> {
   protected final void printError(String message) {
     err().println("milena: " + ClientText.escaped(message));
     err().flush();
+  }
+
+  /** Prints to standard error something that the user may not have intended. */
+  protected final void printWarning(String message) {
+    err().println("Warning: " + ClientText.escaped(message));
+    err().flush();
+  }
+
+  /**
+   * Says on standard error where a {@link Destructive} command acts, before it prompts or acts.
+   * Other commands print nothing.
+   */
+  protected final void announce(Supplier<String> target) {
+    if (getClass().isAnnotationPresent(Destructive.class)) {
+      err().println(ClientText.escaped(target.get()));
+      err().flush();
+    }
   }
 }

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,11 +24,16 @@ public sealed interface StartingPoint {
   record Last(long count) implements StartingPoint {}
 
   /** The first record with this timestamp, in ms since 1970, or a later one. */
-  record Time(long timestampMs) implements StartingPoint {}
+  record Time(long timestampMs) implements StartingPoint {
+    /** In a request, a negative timestamp stands for something else, such as the end. */
+    public Time {
+      timestampMs = Math.max(0, timestampMs);
+    }
+  }
 
   String SYNTAX =
       "beginning, end, an offset (42), the last N records of each partition (-10), a time"
-          + " (2026-01-31T12:00:00Z, local without Z, or a date), or an age (90s, 15m, 2h, 7d)";
+          + " (2026-01-31T12:00:00, local unless Z or +01:00 follows; or a date), or an age (90s, 15m, 2h, 7d)";
 
   Pattern AGO = Pattern.compile("(\\d{1,9})([smhd])");
 
@@ -52,18 +58,23 @@ public sealed interface StartingPoint {
             nowMs - unit(ago.group(2)).multipliedBy(Long.parseLong(ago.group(1))).toMillis());
       }
       return new Time(instant(text, zone).toEpochMilli());
-    } catch (DateTimeException | NumberFormatException e) {
+    } catch (DateTimeException | NumberFormatException | ArithmeticException e) {
       throw new UsageError("'" + text + "' is not a position. It can be " + SYNTAX + ".");
     }
   }
 
-  private static Instant instant(String text, ZoneId zone) {
-    if (text.endsWith("Z")) {
-      return Instant.parse(text);
+  /**
+   * @param zone applies if the text has no offset, such as Z, +01 or +01:00
+   * @throws DateTimeException when the text is neither a date nor a date with a time
+   */
+  static Instant instant(String text, ZoneId zone) {
+    if (!text.contains("T")) {
+      return LocalDate.parse(text).atStartOfDay(zone).toInstant();
     }
-    return text.contains("T")
-        ? LocalDateTime.parse(text).atZone(zone).toInstant()
-        : LocalDate.parse(text).atStartOfDay(zone).toInstant();
+    Matcher zoned = Pattern.compile("(.*T[^Z+-]*)([Z+-].*)").matcher(text);
+    return zoned.matches()
+        ? LocalDateTime.parse(zoned.group(1)).toInstant(ZoneOffset.of(zoned.group(2)))
+        : LocalDateTime.parse(text).atZone(zone).toInstant();
   }
 
   private static Duration unit(String letter) {

@@ -1,13 +1,19 @@
 package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import milena.lag.ClusterOffsets;
+import milena.lag.GroupDescription;
+import milena.lag.GroupListing;
 import milena.lag.OffsetResetPlan;
+import milena.lag.OffsetResetPlan.Range;
+import milena.metadata.TopicImage;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -21,8 +27,9 @@ import org.apache.kafka.common.resource.ResourceType;
  * Resets a group's offsets in two steps: it previews them, then commits exactly the preview.
  *
  * @param executed whether they are committed
+ * @param warnings see {@link OffsetResetPlan}
  */
-record GroupReset(boolean executed, List<Move> moves) {
+record GroupReset(boolean executed, List<Move> moves, List<String> warnings) {
   private static final short VERSION = 8;
 
   /**
@@ -34,82 +41,147 @@ record GroupReset(boolean executed, List<Move> moves) {
     }
   }
 
+  private static GroupReset of(boolean executed, OffsetResetPlan plan) {
+    return new GroupReset(
+        executed,
+        plan.moves().stream().map(Move::new).toList(),
+        executed ? plan.warnings() : plan.previewWarnings());
+  }
+
   /**
    * Computes the new offsets.
    *
    * @param body {@code to}: earliest, latest, or time with a {@code time} in ms; {@code topic} for
    *     one of the group's topics or a new one, all of them without it
    */
-  static GroupReset plan(ClusterAccess cluster, String group, JsonNode body) {
-    if (!cluster.may(AclOperation.DESCRIBE, ResourceType.GROUP, group)) {
-      throw HttpFailure.of(Errors.GROUP_AUTHORIZATION_FAILED, null);
-    }
-    int coordinator = GroupPage.coordinator(cluster.image(), group);
-    ClusterOffsets offsets = BrokerQueries.offsets(cluster);
-    Map<String, Map<TopicPartition, Long>> committed =
-        BrokerQueries.one(offsets.committed(coordinator, List.of(group)));
-    Map<TopicPartition, Long> positions = committed.getOrDefault(group, Map.of());
+  static GroupReset plan(ClusterAccess cluster, String name, JsonNode body) {
+    GroupDescription group = describe(cluster, name);
+    Map<TopicPartition, Long> committed = committed(cluster, group);
     String only = body.path("topic").asText("");
     Collection<TopicPartition> partitions =
-        only.isEmpty() ? positions.keySet() : TopicList.partitions(TopicList.find(cluster, only));
-    Map<TopicPartition, Long> starts = BrokerQueries.one(offsets.starts(partitions));
-    Map<TopicPartition, Long> ends = BrokerQueries.one(offsets.ends(partitions));
-    Map<TopicPartition, Long> wanted =
+        only.isEmpty() ? committed.keySet() : TopicList.partitions(TopicList.find(cluster, only));
+    ClusterOffsets offsets = BrokerQueries.offsets(cluster);
+    Map<TopicPartition, Range> ranges = ranges(offsets, partitions);
+    OffsetResetPlan.Target target =
         switch (body.path("to").asText()) {
-          case "earliest" -> starts;
-          case "latest" -> ends;
-          case "time" -> BrokerQueries.one(offsets.since(time(body), ends));
+          case "earliest" -> OffsetResetPlan.At.each(ranges, Range::start);
+          case "latest" -> OffsetResetPlan.At.each(ranges, Range::end);
+          case "time" ->
+              new OffsetResetPlan.Since(ofAll(partitions, offsets.at(time(body), partitions)));
           default -> throw HttpFailure.invalid("Choose the target: earliest, latest or time.");
         };
-    Map<TopicPartition, OffsetResetPlan.Range> ranges = new HashMap<>();
-    for (TopicPartition each : partitions) {
-      if (!starts.containsKey(each) || !ends.containsKey(each)) {
-        throw new HttpFailure(
-            503, "The leader of " + each + " doesn't respond. Nothing was changed.");
-      }
-      ranges.put(each, new OffsetResetPlan.Range(starts.get(each), ends.get(each)));
-    }
-    List<OffsetResetPlan.Move> moves = OffsetResetPlan.plan(positions, ranges, wanted, 0).moves();
-    return new GroupReset(false, moves.stream().map(Move::new).toList());
+    return of(false, OffsetResetPlan.plan(group, committed, ranges, target));
   }
 
+  /** In a request, a negative time would stand for the start or the end. */
   private static long time(JsonNode body) {
-    if (!body.path("time").isIntegralNumber()) {
+    if (!isNatural(body.path("time"))) {
       throw HttpFailure.invalid("Choose a time.");
     }
     return body.path("time").asLong();
   }
 
+  private static boolean isNatural(JsonNode number) {
+    return number.isIntegralNumber() && number.canConvertToLong() && number.asLong() >= 0;
+  }
+
   /**
-   * Commits the moves of a plan.
+   * Commits the moves of a plan. They are checked again, since the group and the logs may have
+   * changed.
    *
    * @param body the {@code moves}
    */
-  static GroupReset execute(ClusterAccess cluster, String group, JsonNode body) {
-    List<Move> moves = new ArrayList<>();
-    Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
+  static GroupReset execute(ClusterAccess cluster, String name, JsonNode body) {
+    GroupDescription group = describe(cluster, name);
+    Map<TopicPartition, Long> wanted = new HashMap<>();
     for (JsonNode each : body.path("moves")) {
-      Move move =
-          new Move(
-              each.path("topic").asText(),
-              each.path("partition").asInt(),
-              null,
-              each.path("to").asLong());
-      moves.add(move);
+      if (!each.path("partition").isInt() || !isNatural(each.path("to"))) {
+        throw HttpFailure.invalid("Each move needs a topic, a partition, and the offset in 'to'.");
+      }
+      TopicImage topic = TopicList.find(cluster, each.path("topic").asText());
+      var partition = new TopicPartition(topic.name(), each.path("partition").asInt());
+      if (partition.partition() < 0 || partition.partition() >= topic.partitions().size()) {
+        throw HttpFailure.notFound("The partition " + partition);
+      }
+      wanted.put(partition, each.path("to").asLong());
+    }
+    OffsetResetPlan plan =
+        OffsetResetPlan.plan(
+            group,
+            committed(cluster, group),
+            ranges(BrokerQueries.offsets(cluster), wanted.keySet()),
+            new OffsetResetPlan.At(wanted));
+    if (plan.obstacle().isPresent()) {
+      throw new HttpFailure(409, plan.obstacle().get());
+    }
+    commit(cluster, group.listing(), plan);
+    return of(true, plan);
+  }
+
+  private static GroupDescription describe(ClusterAccess cluster, String name) {
+    if (!cluster.may(AclOperation.DESCRIBE, ResourceType.GROUP, name)) {
+      throw HttpFailure.of(Errors.GROUP_AUTHORIZATION_FAILED, null);
+    }
+    int coordinator = GroupPage.coordinator(cluster.image(), name);
+    Optional<GroupDescription> found =
+        BrokerQueries.one(BrokerQueries.groups(cluster).find(coordinator, name));
+    GroupDescription group = found.orElseThrow(() -> silent("The group's coordinator"));
+    if (!group.isUnknown()) {
+      HttpFailure.check(group.error().error().code(), null);
+    }
+    return group;
+  }
+
+  private static Map<TopicPartition, Long> committed(
+      ClusterAccess cluster, GroupDescription group) {
+    Map<String, Map<TopicPartition, Long>> byGroup =
+        BrokerQueries.one(BrokerQueries.groups(cluster).positions(List.of(group.listing())));
+    return Optional.ofNullable(byGroup.get(group.listing().name()))
+        .orElseThrow(() -> silent("The group's coordinator"));
+  }
+
+  private static Map<TopicPartition, Range> ranges(
+      ClusterOffsets offsets, Collection<TopicPartition> partitions) {
+    Map<TopicPartition, Long> starts = ofAll(partitions, offsets.starts(partitions));
+    Map<TopicPartition, Long> ends = ofAll(partitions, offsets.ends(partitions));
+    return partitions.stream()
+        .collect(
+            Collectors.toMap(each -> each, each -> new Range(starts.get(each), ends.get(each))));
+  }
+
+  private static Map<TopicPartition, Long> ofAll(
+      Collection<TopicPartition> partitions, CompletionStage<Map<TopicPartition, Long>> response) {
+    Map<TopicPartition, Long> offsets = BrokerQueries.one(response);
+    for (TopicPartition each : partitions) {
+      if (!offsets.containsKey(each)) {
+        throw silent("The leader of " + each);
+      }
+    }
+    return offsets;
+  }
+
+  private static HttpFailure silent(String broker) {
+    return new HttpFailure(503, broker + " doesn't respond. Nothing was changed.");
+  }
+
+  private static void commit(ClusterAccess cluster, GroupListing group, OffsetResetPlan plan) {
+    Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
+    for (OffsetResetPlan.Move move : plan.moves()) {
       topics
-          .computeIfAbsent(move.topic(), name -> new OffsetCommitRequestTopic().setName(name))
+          .computeIfAbsent(
+              move.partition().topic(), name -> new OffsetCommitRequestTopic().setName(name))
           .partitions()
           .add(
               new OffsetCommitRequestPartition()
-                  .setPartitionIndex(move.partition())
+                  .setPartitionIndex(move.partition().partition())
                   .setCommittedOffset(move.to()));
     }
     OffsetCommitResponseData response =
         BrokerQueries.one(
             cluster.call(
-                GroupPage.coordinator(cluster.image(), group),
+                group.coordinator(),
                 new OffsetCommitRequestData()
-                    .setGroupId(group)
+                    .setGroupId(group.name())
                     .setGenerationIdOrMemberEpoch(-1)
                     .setMemberId("")
                     .setTopics(List.copyOf(topics.values())),
@@ -117,13 +189,11 @@ record GroupReset(boolean executed, List<Move> moves) {
     response.topics().stream()
         .flatMap(topic -> topic.partitions().stream())
         .forEach(partition -> check(partition.errorCode()));
-    return new GroupReset(true, moves);
   }
 
   private static void check(short error) {
     if (error == Errors.UNKNOWN_MEMBER_ID.code()) {
-      throw new HttpFailure(
-          409, "The group has members. Stop them first: they would overwrite the new offsets.");
+      throw new HttpFailure(409, OffsetResetPlan.JOINED);
     }
     HttpFailure.check(error, null);
   }

@@ -44,8 +44,8 @@ final class TopicActions {
     CreatableTopic topic =
         new CreatableTopic()
             .setName(body.path("name").asText().strip())
-            .setNumPartitions(body.path("partitions").asInt(-1))
-            .setReplicationFactor((short) body.path("replicas").asInt(-1));
+            .setNumPartitions(count(body, "partitions", Integer.MAX_VALUE))
+            .setReplicationFactor((short) count(body, "replicas", Short.MAX_VALUE));
     String like = body.path("like").asText("");
     if (!like.isEmpty()) {
       TopicImage model = TopicList.find(cluster, like);
@@ -74,6 +74,15 @@ final class TopicActions {
     return Map.of("name", created.name());
   }
 
+  /** Returns -1, for the cluster's default, if the field is missing. */
+  private static int count(JsonNode body, String field, int max) {
+    String text = body.hasNonNull(field) ? body.get(field).asText() : "-1";
+    if (!text.matches("-1|\\d{1,10}") || Long.parseLong(text) > max) {
+      throw HttpFailure.invalid("The number of %s must be from 1 to %d.".formatted(field, max));
+    }
+    return Integer.parseInt(text);
+  }
+
   /**
    * Reads a change of a topic's or a broker's settings.
    *
@@ -93,7 +102,11 @@ final class TopicActions {
         set.put(each.getKey(), each.getValue().asText());
       }
     }
-    return new CleanupChange(new ConfigResource(type, name), set, unset);
+    try {
+      return CleanupChange.parse(new ConfigResource(type, name), set, unset);
+    } catch (IllegalArgumentException e) {
+      throw HttpFailure.invalid(e.getMessage());
+    }
   }
 
   /**
@@ -131,7 +144,7 @@ final class TopicActions {
         BrokerQueries.one(cluster.call(broker, request, ALTER_VERSION));
     var altered = response.responses().get(0);
     HttpFailure.check(altered.errorCode(), altered.errorMessage());
-    return Map.of("name", name);
+    return Map.of("name", name, "warnings", change.warnings());
   }
 
   private static AlterableConfig alteration(String name, byte operation, String value) {

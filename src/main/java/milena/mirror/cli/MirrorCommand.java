@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.mirror.api.MirrorChange;
 import milena.mirror.api.MirrorQuery;
 import milena.mirror.core.Difference;
@@ -51,6 +52,7 @@ public final class MirrorCommand extends ClusterCommandGroup {
       description =
           "Turns existing topics into mirrors, to move back after a promotion. The source must have"
               + " their last records, at the same offsets.")
+  @Destructive
   static final class Adopt extends MirrorSubcommand {
     @Parameters(paramLabel = "SOURCE", description = "The source's name.")
     private String source;
@@ -123,6 +125,7 @@ public final class MirrorCommand extends ClusterCommandGroup {
       name = "end",
       description =
           "Removes a source whose mirrors are all promoted, and stops copying its committed offsets.")
+  @Destructive
   static final class End extends MirrorSubcommand {
     @Parameters(paramLabel = "SOURCE", description = "The source's name.")
     private String source;

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.Numbers;
 import milena.cli.client.UsageError;
 import milena.common.Amounts;
@@ -27,6 +28,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Mirrors the source's matching topics, including later ones, and its committed offsets."
             + " Repeating the command replaces all options. Patterns must match whole names.")
+@Destructive
 final class MirrorStartCommand extends MirrorSubcommand {
   private static final Pattern RATE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?(?:([KMG])(I)?)?B?");
 

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Results;
 import milena.cli.client.UsageError;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Parameters;
         "Makes mirrors ordinary, writable topics. Stop the source's producers first: the command waits"
             + " until the source has been idle for 5 s and everything is copied. After --timeout (here 60 s"
             + " by default), it changes nothing and exits with 1. --yes accepts the differences that waiting does not end. It is safe to repeat.")
+@Destructive
 final class PromoteCommand extends MirrorSubcommand {
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
   private String source;

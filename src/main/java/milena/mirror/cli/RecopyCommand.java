@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.Results;
 import milena.metadata.MirrorOptions;
 import milena.mirror.api.MirrorChange;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "recopy",
     description =
         "Replaces topics with new mirrors, which start empty. The old records stay in a deleted topic until 'milena topics purge'. A mirror keeps the offsets that groups have committed here.")
+@Destructive
 final class RecopyCommand extends MirrorSubcommand {
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
   private String source;

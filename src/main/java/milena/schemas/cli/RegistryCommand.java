@@ -24,7 +24,10 @@ abstract class RegistryCommand extends OutputCommand {
     ((Logger) LoggerFactory.getLogger("org.apache.kafka")).setLevel(Level.OFF);
     address.complete(parent.address);
     client.complete(parent.client);
-    run(connect(address.urlOrDefault(client, this::printError), client.fileSettings()));
+    String url = address.urlOrDefault(client, this::printError);
+    var connector = new RegistryConnector(url, address.settings(client), client.timeoutSeconds());
+    announce(() -> "Registry: " + connector.url());
+    run(new RegistryClient(connector));
   }
 
   final RegistryClient connect(String url, Properties settings) {

@@ -3,6 +3,7 @@ package milena.schemas.cli;
 import static java.util.function.Predicate.not;
 
 import java.util.Optional;
+import java.util.Properties;
 import java.util.function.Consumer;
 import milena.cli.client.ClientOptions;
 import milena.cli.client.ClusterOptions;
@@ -18,7 +19,7 @@ public final class RegistryOption {
       names = "--registry",
       paramLabel = "URL",
       description =
-          "The schema registry: http[s]://[USER:PASSWORD@]HOST:PORT (default: that of --client-config or $MILENA_REGISTRY).")
+          "The schema registry: http[s]://[USER:PASSWORD@]HOST:PORT (default: that of the profile, --client-config or $MILENA_REGISTRY).")
   private String url;
 
   /** Takes the option if it was given before the subcommand. */
@@ -37,6 +38,11 @@ public final class RegistryOption {
         .filter(not(String::isBlank));
   }
 
+  /** Returns the TLS settings and credentials for the registry of {@link #url}. */
+  Properties settings(ClientOptions client) {
+    return url == null || url.isEmpty() ? client.fileSettings() : client.explicitSettings();
+  }
+
   /**
    * As {@link #url}, with the local registry as the default.
    *
@@ -46,7 +52,11 @@ public final class RegistryOption {
     Optional<String> named = url(client);
     if (named.isEmpty() && client.fileNamesCluster()) {
       throw new UsageError(
-          "The file of --client-config names a cluster, but not its registry. Add schema.registry.url, or give --registry.");
+          "There is a cluster in %s, but not its registry. Add schema.registry.url, or give --registry."
+              .formatted(client.source()));
+    }
+    if (named.isEmpty()) {
+      client.requireNoProfile("--registry");
     }
     if (named.isEmpty() && System.getenv(ClusterOptions.VARIABLE) != null) {
       warn.accept(

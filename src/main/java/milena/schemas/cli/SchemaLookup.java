@@ -14,7 +14,7 @@ interface SchemaLookup extends AutoCloseable {
 
   /** Uses the registry that the user named, or else the cluster's own schemas. */
   static SchemaLookup of(RegistryOption registry, ClusterOptions cluster) {
-    Properties settings = cluster.fileSettings();
+    Properties settings = registry.settings(cluster);
     return registry
         .url(cluster)
         .map(url -> new RegistryConnector(url, settings, cluster.timeoutSeconds()))

@@ -17,6 +17,7 @@ import milena.cli.client.ClientOptions;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.CommandGroup;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
 import milena.cli.client.ResultTable;
@@ -245,6 +246,7 @@ public final class SchemasCommand extends CommandGroup {
         "Soft-deletes a subject or one version.",
         "Records can still be decoded with a soft-deleted schema."
       })
+  @Destructive
   static final class Delete extends RegistryCommand {
     @Parameters(index = "0", paramLabel = "SUBJECT", description = "The subject.")
     private String subject;

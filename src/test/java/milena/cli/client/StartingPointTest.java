@@ -33,6 +33,16 @@ public class StartingPointTest extends JUnitSuite {
   }
 
   @Test
+  public void aZoneOffsetIsHonoured() {
+    for (String time : new String[] {"17:30:00+05:30", "17:30+0530", "07:00:00.000-05", "12:00Z"}) {
+      assertEquals(
+          time,
+          new StartingPoint.Time(NOW_MS),
+          StartingPoint.parse("2026-03-01T" + time, NOW_MS, ZONE));
+    }
+  }
+
+  @Test
   public void anythingElseIsExplained() {
     for (String text : new String[] {"", "soon", "2026-13-01", "99999999999999999999", "5y"}) {
       CommandFailure complaint =

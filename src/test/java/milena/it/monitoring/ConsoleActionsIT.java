@@ -11,6 +11,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import milena.it.fixture.Await;
@@ -20,9 +22,11 @@ import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
@@ -87,6 +91,7 @@ public class ConsoleActionsIT extends JUnitSuite {
 
   @Test
   public void aTopicIsCreated() throws Exception {
+    post(400, "topics", "{'name':'created','replicas':65537}");
     post(200, "topics", "{'name':'created','partitions':1,'replicas':1}");
     Await.until("the topic exists", () -> admin.listTopics().names().get().contains("created"));
   }
@@ -98,6 +103,32 @@ public class ConsoleActionsIT extends JUnitSuite {
     post(200, "group/reset?name=billing", plan.toString());
     var committed = admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata().get();
     assertEquals(2, committed.get(new TopicPartition("read", 0)).offset());
+  }
+
+  @Test
+  public void aResetHasTheSafeguardsOfTheCommandLine() throws Exception {
+    create("guarded", Map.of(), 0);
+    String start = "{'to':'earliest','topic':'guarded'}";
+    assertHas(post(200, "group/plan?name=busy", start).path("warnings"), "busy is new");
+    String route = "group/reset?name=busy";
+    String move = "{'moves':[{'topic':'guarded','partition':0%s}]}";
+    post(400, route, move.formatted(""));
+    assertHas(post(200, route, move.formatted(",'to':9")).path("warnings"), "beyond the end");
+    Map<String, Object> settings = new HashMap<>(cluster.clientProperties());
+    settings.putAll(Map.of("group.id", "busy", "client.id", "worker-7"));
+    try (var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(List.of("guarded"));
+      Await.until(
+          "it has joined",
+          () -> consumer.poll(Duration.ofMillis(50)).isEmpty() && !consumer.assignment().isEmpty());
+      assertHas(post(200, "group/plan?name=busy", start).path("warnings"), "worker-7");
+      assertHas(post(409, route, move.formatted(",'to':0")).path("error"), "worker-7");
+    }
+  }
+
+  private static void assertHas(JsonNode field, String words) {
+    assertTrue(field.toString(), field.toString().contains(words));
   }
 
   @Test
@@ -119,7 +150,11 @@ public class ConsoleActionsIT extends JUnitSuite {
     create("young", Map.of(), 1);
     post(200, "topic/settings?name=young", "{'retention.ms':'7200000','retention.bytes':100000}");
     post(200, "topic/settings?name=young", "{'retention.ms':null,'max.message.bytes':5000}");
-    post(400, "topic/settings?name=young", "{'retention.ms':'7d'}");
+    post(400, "topic/settings?name=young", "{'retention.ms':'soon'}");
+    post(400, "topic/settings?name=young", "{'retention.bytes':'7d'}");
+    post(409, "topic/settings?name=young", "{'retention.ms':'30m'}");
+    post(200, "topic/settings?name=young", "{'retention.ms':'7d'}");
+    awaitSetting("topic/settings?name=young", "retention.ms", "604800000");
     post(400, "topic/settings?name=young", "{'cleanup.policy':['compact']}");
     post(404, "topic/settings?name=missing", "{'retention.ms':'7'}");
     create("empty", Map.of());

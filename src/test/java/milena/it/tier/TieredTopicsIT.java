@@ -122,7 +122,8 @@ public class TieredTopicsIT extends OnEachStore {
     StockTool shown =
         ToolProcess.milena("", "topics", "describe", topic, "-b", cluster.bootstrapServers());
     assertTrue(
-        shown.output(), shown.lines().stream().anyMatch(row -> row.matches(".*L +100 +50 *")));
+        shown.output(),
+        shown.lines().stream().anyMatch(row -> row.matches(".*L +100 +50 +0 +250 .*B")));
   }
 
   @Test

@@ -304,7 +304,7 @@ public class SchemaToolsIT extends JUnitSuite {
   private static void assertFails(int exitCode, String message, StockTool run) {
     assertEquals(run.toString(), exitCode, run.exitCode());
     assertTrue(run.toString(), (run.output() + run.errors()).contains(message));
-    assertTrue(run.errors(), run.errors().lines().count() <= 1);
+    assertTrue(run.errors(), run.errorLines().size() <= 1);
   }
 
   private static String avro(String... fields) {

@@ -159,8 +159,8 @@ public class ToolMistakesIT extends JUnitSuite {
   /** The one line of a command that has failed. */
   private static String failure(StockTool run) {
     assertEquals(run.errors(), 1, run.exitCode());
-    assertEquals(run.errors(), 1, run.errors().lines().count());
-    return run.errors().strip();
+    assertEquals(run.errors(), 1, run.errorLines().size());
+    return run.errorLines().get(0);
   }
 
   private static StockTool run(String input, String... arguments) {

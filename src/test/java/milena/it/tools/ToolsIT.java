@@ -284,7 +284,7 @@ public class ToolsIT extends JUnitSuite {
   private static void assertTold(StockTool tool, int exitCode, String words) {
     assertEquals(tool.errors(), exitCode, tool.exitCode());
     assertTrue(tool.errors(), tool.errors().contains(words));
-    assertEquals(tool.errors(), 1, tool.errors().lines().count());
+    assertEquals(tool.errors(), 1, tool.errorLines().size());
   }
 
   /** The options that all verbs of a noun have may stand before the verb. */
@@ -415,7 +415,9 @@ public class ToolsIT extends JUnitSuite {
     assertEquals("topics", completed(script, "milena", "top"));
     assertEquals("describe", completed(script, "milena", "topics", "desc"));
     assertEquals("--partitions", completed(script, "milena", "topics", "create", "--part"));
-    assertEquals("--bootstrap", completed(script, "milena", "topics", "create", "--boot"));
+    assertEquals(
+        "--bootstrap --bootstrap-server",
+        completed(script, "milena", "topics", "create", "--boot"));
     assertEquals("topic", completed(script, "milena", "configs", "show", "to"));
     String all = completed(script, "milena", "groups", "");
     assertTrue(all, List.of(all.split(" ")).containsAll(List.of("list", "reset-offsets")));

@@ -110,7 +110,7 @@ public class TransactionToolsIT extends JUnitSuite {
   private static void told(String words, StockTool tool) {
     assertEquals(tool.output(), 1, tool.exitCode());
     assertTrue(tool.errors(), tool.errors().contains(words));
-    assertEquals(tool.errors(), 1, tool.errors().lines().count());
+    assertEquals(tool.errors(), 1, tool.errorLines().size());
   }
 
   /** Writes a record of an hour ago in a transaction that the coordinator never hears of. */

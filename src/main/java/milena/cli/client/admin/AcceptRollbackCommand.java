@@ -5,6 +5,7 @@ import java.util.Map;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
 import milena.common.Outcome;
 import milena.common.TaggedField;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "accept-rollback",
     description = "Accepts metadata that was rolled back, so that retention and compaction resume.")
+@Destructive
 public final class AcceptRollbackCommand extends ClientCommand {
   private static final long NONE = 0;
 

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Destructive;
 import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -199,6 +200,7 @@ public final class AclsCommand extends ClusterCommandGroup {
   @Command(
       name = "deny",
       description = "Denies a user operations on resources. Deny takes precedence over allow.")
+  @Destructive
   static final class Deny extends Adding {
     Deny() {
       super(AclPermissionType.DENY);
@@ -208,6 +210,7 @@ public final class AclsCommand extends ClusterCommandGroup {
   @Command(
       name = "delete",
       description = "Deletes the ACLs of a user, of resources, or of a user on resources.")
+  @Destructive
   static final class Delete extends OfSome {
     @Override
     protected void run() {

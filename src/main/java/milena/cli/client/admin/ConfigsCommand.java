@@ -10,10 +10,9 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.Numbers;
 import milena.cli.client.ResultTable;
-import milena.common.ClientText;
-import milena.common.config.SimilarNames;
 import milena.retention.CleanupChange;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  milena configs show topic orders --all",
-      "  milena configs set topic orders retention.ms=3600000 cleanup.policy=compact",
+      "  milena configs set topic orders retention.ms=7d cleanup.policy=compact",
       "  milena configs set broker default log.cleaner.threads=2",
       "  milena configs unset topic orders retention.ms"
     },
@@ -110,12 +109,13 @@ public final class ConfigsCommand extends ClusterCommandGroup {
   }
 
   @Command(name = "set", description = "Changes settings.")
+  @Destructive
   static final class SetThem extends OfResource {
     @Parameters(
         index = "2..*",
         arity = "1..*",
         paramLabel = "NAME=VALUE",
-        description = "New values.")
+        description = "New values. Durations and sizes may have units, such as 7d or 10GiB.")
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Mixin private Confirmation confirmation;
@@ -124,20 +124,17 @@ public final class ConfigsCommand extends ClusterCommandGroup {
     protected void run() {
       Admin admin = admin();
       ConfigResource resource = resource(admin);
-      new DataLossPrompt(admin, confirmation)
-          .confirm(new CleanupChange(resource, settings, List.of()));
-      Configs.alter(admin, resource, settings, List.of());
-      tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", settings));
-      settings.keySet().stream()
-          .flatMap(name -> SimilarNames.ofUnknownOwnSetting(name).stream())
-          .filter(any -> resource.type() == ConfigResource.Type.BROKER)
-          .forEach(warning -> err().println("Warning: " + ClientText.escaped(warning)));
-      DeadLetterAdvice.after(admin, resource, settings)
-          .forEach(warning -> err().println("Warning: " + warning));
+      CleanupChange change = Configs.change(resource, settings, List.of());
+      new DataLossPrompt(admin, confirmation).confirm(change);
+      Configs.alter(admin, resource, change.set(), List.of());
+      tell("Set " + settings.keySet() + " of " + what() + ".", Map.of("set", change.set()));
+      change.warnings().forEach(this::printWarning);
+      DeadLetterAdvice.after(admin, resource, change.set()).forEach(this::printWarning);
     }
   }
 
   @Command(name = "unset", description = "Resets settings to their defaults.")
+  @Destructive
   static final class Unset extends OfResource {
     @Parameters(index = "2..*", arity = "1..*", paramLabel = "NAME", description = "Setting names.")
     private List<String> settings;

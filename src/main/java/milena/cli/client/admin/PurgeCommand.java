@@ -9,6 +9,7 @@ import java.util.Map;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
 import milena.common.TaggedField;
 import milena.kafka.api.admin.cluster.DeletedTopicStatus;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "purge",
     description = "Erases the files that brokers keep of a deleted topic. It can't be undone.")
+@Destructive
 final class PurgeCommand extends ClientCommand {
   private static final long POLL_MS = 200;
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Destructive;
 import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -119,6 +120,7 @@ public final class QuotasCommand extends ClusterCommandGroup {
   }
 
   /** Base of the subcommands that change quotas. */
+  @Destructive
   abstract static class Changing extends ClientCommand {
     @Mixin Entity entity;
 

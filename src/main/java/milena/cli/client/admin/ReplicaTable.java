@@ -11,10 +11,12 @@ import milena.broker.reading.RemoteGaps;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
+import milena.common.Amounts;
 import milena.common.ClientText;
 import milena.common.OffsetRange;
 import milena.lag.TieredOffsets;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
@@ -22,9 +24,9 @@ import org.apache.kafka.common.TopicPartitionInfo;
  * and which replicas are out of sync:
  *
  * <pre>
- * PARTITION  1  2  3
- *         0  L  s  s
- *         1  o  L  s  out of sync: 1
+ * PARTITION  1  2  3  START  END  SIZE    REMARKS
+ *         0  L  s  s      0   17  1.2 kB
+ *         1  o  L  s      0    9  640 B   out of sync: 1
  * </pre>
  *
  * @param tiered by partition; empty for a topic without tiering
@@ -33,6 +35,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 record ReplicaTable(
     TopicDescription topic,
     Map<String, String> configs,
+    Map<TopicPartition, PartitionContents> contents,
     Map<Integer, TieredOffsets> tiered,
     Map<Integer, RemoteGaps> gaps) {
 
@@ -55,7 +58,7 @@ record ReplicaTable(
     if (!tiered.isEmpty()) {
       columns.addAll(List.of("only_in_store", "not_copied"));
     }
-    columns.add("remarks");
+    columns.addAll(List.of("start", "end", "size", "remarks"));
     ResultTable rows = new ResultTable(columns.toArray(String[]::new));
     for (TopicPartitionInfo partition : topic.partitions()) {
       List<Object> cells = new ArrayList<>(List.of(partition.partition()));
@@ -65,6 +68,10 @@ record ReplicaTable(
         cells.addAll(
             parts == null ? List.of("-", "-") : List.of(onlyStored(partition), parts.uncopied()));
       }
+      PartitionContents held = contentsOf(partition);
+      cells.add(held.start());
+      cells.add(held.end());
+      cells.add(held.sizeBytes() == null ? null : Amounts.bytes(held.sizeBytes()));
       cells.add(String.join("; ", remarks(partition)));
       rows.add(cells.toArray());
     }
@@ -82,6 +89,11 @@ record ReplicaTable(
       return "s";
     }
     return Topics.ids(partition.replicas()).contains(broker) ? "o" : " ";
+  }
+
+  private PartitionContents contentsOf(TopicPartitionInfo partition) {
+    return contents.getOrDefault(
+        new TopicPartition(topic.name(), partition.partition()), PartitionContents.UNKNOWN);
   }
 
   private RemoteGaps gapsOf(TopicPartitionInfo partition) {
@@ -127,7 +139,10 @@ record ReplicaTable(
               .put("leader", !Topics.hasLeader(p) ? null : p.leader().id())
               .putPOJO("replicas", Topics.ids(p.replicas()))
               .putPOJO("isr", Topics.ids(p.isr()))
-              .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()));
+              .putPOJO("elr", p.elr() == null ? List.of() : Topics.ids(p.elr()))
+              .put("start_offset", contentsOf(p).start())
+              .put("end_offset", contentsOf(p).end())
+              .put("size_bytes", contentsOf(p).sizeBytes());
       TieredOffsets parts = tiered.get(p.partition());
       if (parts != null) {
         row.put("only_in_store", onlyStored(p)).put("not_copied", parts.uncopied());

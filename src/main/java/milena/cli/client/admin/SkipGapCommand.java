@@ -8,6 +8,7 @@ import milena.broker.reading.RemoteGaps;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "skip-gap",
     description = "Skips records that remote storage has lost, so that consumers can continue.")
+@Destructive
 final class SkipGapCommand extends ClientCommand {
   private static final Pattern RANGE = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
 

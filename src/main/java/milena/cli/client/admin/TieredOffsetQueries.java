@@ -27,7 +27,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /** Queries the leaders of a tiered topic for its local and remote offset ranges. */
 final class TieredOffsetQueries {
   /** A description must not wait long for a leader that is in trouble. */
-  private static final int TIMEOUT_MS = 3_000;
+  static final int TIMEOUT_MS = 3_000;
 
   private TieredOffsetQueries() {}
 
@@ -96,14 +96,14 @@ final class TieredOffsetQueries {
     }
   }
 
-  private static ListOffsetsResult ask(Admin admin, List<TopicPartition> led, OffsetSpec which) {
+  static ListOffsetsResult ask(Admin admin, List<TopicPartition> led, OffsetSpec which) {
     return admin.listOffsets(
         led.stream().collect(Collectors.toMap(each -> each, each -> which)),
         new ListOffsetsOptions().timeoutMs(TIMEOUT_MS));
   }
 
   /** Null after an error. */
-  private static Long offset(ListOffsetsResult result, TopicPartition partition) {
+  static Long offset(ListOffsetsResult result, TopicPartition partition) {
     return result
         .partitionResult(partition)
         .toCompletionStage()

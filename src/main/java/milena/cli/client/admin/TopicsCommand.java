@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
@@ -26,12 +28,14 @@ import milena.kafka.api.admin.cluster.DeletedTopicStatus;
 import milena.metadata.BalancerChange;
 import milena.retention.CleanupChange;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,7 +50,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  milena topics create orders --partitions 6 --config retention.ms=86400000",
+      "  milena topics create orders --partitions 6 --config retention.ms=7d",
       "  milena topics describe orders",
       "  milena topics list --json"
     },
@@ -72,43 +76,48 @@ public final class TopicsCommand extends ClusterCommandGroup {
 
     @Override
     protected void run() throws IOException {
-      if (deleted) {
-        showDeleted();
-      } else {
-        showLive();
-      }
-    }
-
-    private void showDeleted() throws IOException {
       try (DirectBrokerClient client = new DirectBrokerClient(cluster.properties())) {
-        var survey = DeletedTopicSurvey.require(client, await(admin().describeCluster().nodes()));
-        ResultTable rows =
-            new ResultTable("topic", "id", "deleted", "partitions", "complete_on_disk", "tiered");
-        for (DeletedTopicStatus topic : survey.topics()) {
-          rows.add(
-              topic.name(),
-              topic.id(),
-              Instant.ofEpochMilli(topic.deletedMs()).toString(),
-              topic.partitions(),
-              topic.partitions() - survey.incomplete(topic).size(),
-              topic.tiered());
+        if (deleted) {
+          showDeleted(client);
+        } else {
+          showLive(client);
         }
-        show(rows, "No deleted topic is in its grace period.");
       }
     }
 
-    private void showLive() {
-      Admin admin = admin();
-      Collection<String> names =
-          await(admin.listTopics(new ListTopicsOptions().listInternal(all)).names());
+    private void showDeleted(DirectBrokerClient client) throws IOException {
+      var survey = DeletedTopicSurvey.require(client, await(admin().describeCluster().nodes()));
       ResultTable rows =
-          new ResultTable("topic", "partitions", "replication_factor", "out_of_sync");
-      for (TopicDescription topic : Topics.describe(admin, names)) {
+          new ResultTable("topic", "id", "deleted", "partitions", "complete_on_disk", "tiered");
+      for (DeletedTopicStatus topic : survey.topics()) {
         rows.add(
             topic.name(),
-            topic.partitions().size(),
-            topic.partitions().isEmpty() ? 0 : topic.partitions().get(0).replicas().size(),
-            topic.partitions().stream().filter(p -> p.isr().size() < p.replicas().size()).count());
+            topic.id(),
+            Instant.ofEpochMilli(topic.deletedMs()).toString(),
+            topic.partitions(),
+            topic.partitions() - survey.incomplete(topic).size(),
+            topic.tiered());
+      }
+      show(rows, "No deleted topic is in its grace period.");
+    }
+
+    /** Creating Kafka's admin client would take longer than the rest of this command. */
+    private void showLive(DirectBrokerClient client) {
+      List<MetadataResponseTopic> topics = new ArrayList<>(client.metadata().data().topics());
+      topics.removeIf(topic -> topic.isInternal() && !all);
+      topics.sort(Comparator.comparing(MetadataResponseTopic::name));
+      ResultTable rows =
+          new ResultTable("topic", "partitions", "replication_factor", "out_of_sync");
+      for (MetadataResponseTopic topic : topics) {
+        List<MetadataResponsePartition> partitions = topic.partitions();
+        rows.add(
+            topic.name(),
+            partitions.size(),
+            partitions.stream()
+                .min(Comparator.comparing(MetadataResponsePartition::partitionIndex))
+                .map(first -> first.replicaNodes().size())
+                .orElse(0),
+            partitions.stream().filter(p -> p.isrNodes().size() < p.replicaNodes().size()).count());
       }
       show(rows);
     }
@@ -135,7 +144,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
     @Option(
         names = {"-c", "--config"},
         paramLabel = "NAME=VALUE",
-        description = "A setting of the topic. Repeatable.")
+        description = "A setting of the topic, such as retention.ms=7d. Repeatable.")
     private Map<String, String> configs = new LinkedHashMap<>();
 
     @Option(names = "--if-not-exists", description = "Succeed if the topic exists already.")
@@ -148,7 +157,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
         requested.put(
             name,
             new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
-                .configs(configs));
+                .configs(Configs.change(Configs.topic(name), configs, List.of()).set()));
       }
       reportEach(
           "Created",
@@ -158,7 +167,9 @@ public final class TopicsCommand extends ClusterCommandGroup {
     }
   }
 
-  @Command(name = "describe", description = "Shows topics with a table of their replicas.")
+  @Command(
+      name = "describe",
+      description = "Shows topics with their partitions' replicas, offsets and sizes.")
   static final class Describe extends ClientCommand {
     @Parameters(
         paramLabel = "TOPIC",
@@ -173,6 +184,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
       Collection<TopicDescription> topics = Topics.describe(admin, which);
       Map<ConfigResource, Map<String, String>> configs =
           Configs.overridden(admin, which.stream().map(Configs::topic).toList());
+      Map<TopicPartition, PartitionContents> contents = PartitionContents.of(admin, topics);
       List<ReplicaTable> pictures = new ArrayList<>();
       for (TopicDescription topic : topics) {
         Map<String, String> own = configs.get(Configs.topic(topic.name()));
@@ -181,6 +193,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
             new ReplicaTable(
                 topic,
                 own,
+                contents,
                 isTiered ? TieredOffsetQueries.of(admin, topic) : Map.of(),
                 isTiered ? TieredOffsetQueries.gaps(cluster.properties(), topic) : Map.of()));
       }
@@ -195,6 +208,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
   @Command(
       name = "alter",
       description = "Adds partitions to a topic, or changes its replication factor or settings.")
+  @Destructive
   static final class Alter extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String name;
@@ -231,9 +245,9 @@ public final class TopicsCommand extends ClusterCommandGroup {
         throw new UsageError(
             "Nothing to alter: give --partitions, --replication-factor, --config or --delete-config.");
       }
+      CleanupChange change = Configs.change(Configs.topic(name), set, unset);
       Admin admin = admin();
-      new DataLossPrompt(admin, confirmation)
-          .confirm(new CleanupChange(Configs.topic(name), set, unset));
+      new DataLossPrompt(admin, confirmation).confirm(change);
       if (factor != null && factorsOf(admin).anyMatch(now -> now > factor)) {
         confirmation.askAtTerminal("This deletes the surplus replicas of " + name + ".", name);
       }
@@ -241,7 +255,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
         await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions))).all());
       }
       if (!set.isEmpty() || !unset.isEmpty()) {
-        Configs.alter(admin, Configs.topic(name), set, unset);
+        Configs.alter(admin, change.resource(), change.set(), unset);
       }
       if (factor != null) {
         try (BalancerLink balancer = new BalancerLink(cluster)) {
@@ -268,6 +282,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
   }
 
   @Command(name = "delete", description = "Deletes topics with all their records.")
+  @Destructive
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topic names.")
     private List<String> names;

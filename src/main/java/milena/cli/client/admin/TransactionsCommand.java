@@ -18,6 +18,7 @@ import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.Json;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
@@ -204,6 +205,7 @@ public final class TransactionsCommand extends ClusterCommandGroup {
         "Aborts a hanging transaction in one partition, to unblock read_committed consumers.",
         "Fails if a coordinator knows or may know the transaction, because the coordinator will complete it."
       })
+  @Destructive
   static final class Abort extends ClientCommand {
     @Parameters(paramLabel = "TOPIC", description = "The topic name.")
     private String topic;

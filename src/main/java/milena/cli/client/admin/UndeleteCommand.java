@@ -11,6 +11,7 @@ import java.util.Set;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Topics;
 import milena.kafka.api.admin.cluster.DeletedTopicStatus;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Parameters;
       "milena.deleted.topics.ms (one hour), and remote storage keeps the uploaded records of",
       "a tiered topic for milena.tier.deleted.topics.ms (one day)."
     })
+@Destructive
 final class UndeleteCommand extends ClientCommand {
   private static final long POLL_MS = 200;
 

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Destructive;
 import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
 import milena.common.TextInput;
@@ -66,6 +67,7 @@ public final class UsersCommand extends ClusterCommandGroup {
         "Adds a user or changes a password, for both SCRAM mechanisms.",
         "Prompts for the password, or reads it from standard input."
       })
+  @Destructive
   static final class SetOne extends ClientCommand {
     @Parameters(paramLabel = "USER", description = "The user's name.")
     private String user;
@@ -108,6 +110,7 @@ public final class UsersCommand extends ClusterCommandGroup {
   }
 
   @Command(name = "delete", description = "Deletes users.")
+  @Destructive
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "USER", arity = "1..*", description = "User names.")
     private List<String> users;

@@ -3,6 +3,7 @@ package milena.cli.client.cluster;
 import java.util.Map;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
 import milena.common.Outcome;
 import milena.common.TaggedField;
@@ -25,6 +26,7 @@ abstract class DemotionCommand extends ClientCommand {
         "It keeps replicating, and stays in an ISR that would otherwise have fewer than two replicas"
             + " or min.insync.replicas. Exit code 1 if it still leads a partition."
       })
+  @Destructive
   static final class Demote extends DemotionCommand {
     @Override
     protected void run() {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import milena.cli.client.CommandFailure;
 import milena.cli.client.DirectBrokerClient;
 import milena.client.BrokerClient;
 import milena.client.CoordinatorLink;
@@ -27,9 +28,22 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 record GroupCoordinatorClient(DirectBrokerClient brokers, String group) {
 
   /**
-   * @throws KafkaException when there is no such group, or the user may not describe it
+   * @throws CommandFailure when there is no such group
    */
   GroupDescription describe() {
+    GroupDescription described = find();
+    if (described.isUnknown()) {
+      throw new CommandFailure("There is no group " + group + ".");
+    }
+    return described;
+  }
+
+  /**
+   * Also describes a group that doesn't exist.
+   *
+   * @throws KafkaException when the user may not describe it
+   */
+  GroupDescription find() {
     brokers.first(); // reports rejected credentials even if another bootstrap server is down
     GroupDescription described =
         ask(
@@ -37,7 +51,7 @@ record GroupCoordinatorClient(DirectBrokerClient brokers, String group) {
                 survey
                     .find(coordinator, group)
                     .thenApply(found -> found.filter(GroupCoordinatorClient::isFinal)));
-    if (described.error().isFailure()) {
+    if (described.error().isFailure() && !described.isUnknown()) {
       throw described.error().exception();
     }
     return described;

@@ -11,6 +11,7 @@ import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Configs;
+import milena.cli.client.Destructive;
 import milena.cli.client.Json;
 import milena.cli.client.OffsetQueries;
 import milena.cli.client.Topics;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Parameters;
           + "GROUP, so that the next run sends only new records. Don't start two runs at once.",
       ""
     })
+@Destructive
 final class RedriveCommand extends ClientCommand {
   static final String POSITIONS = "milena-redrive-";
   private static final String ANY_TOPIC = "*";

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Destructive;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
 import milena.common.PartitionOrder;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
       "After stopping them, run the command again to unregister them. If you interrupt"
           + " the command, the reassignments continue."
     })
+@Destructive
 final class DrainCommand extends ClientCommand {
   private static final long POLL_MS = 500;
 

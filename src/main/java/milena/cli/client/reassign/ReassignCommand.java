@@ -21,6 +21,7 @@ import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Confirmation;
+import milena.cli.client.Destructive;
 import milena.cli.client.Json;
 import milena.cli.client.Numbers;
 import milena.cli.client.ResultTable;
@@ -149,6 +150,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
   }
 
   @Command(name = "start", description = "Starts the reassignments of a plan.")
+  @Destructive
   static final class Start extends ClientCommand {
     @Parameters(paramLabel = "FILE", description = "The plan, as 'plan' prints it.")
     private Path file;
@@ -269,6 +271,7 @@ public final class ReassignCommand extends ClusterCommandGroup {
         "Without a plan, it also ends drains and changes of replication factors.",
         "Removes the throttle, unless it still limits other reassignments."
       })
+  @Destructive
   static final class Cancel extends ClientCommand {
     @Parameters(
         paramLabel = "FILE",
