@@ -100,9 +100,9 @@ final class ClassArchive {
    */
   private void make() throws IOException, InterruptedException {
     String script = Path.of(System.getProperty("milena.home"), "bin", "milena").toString();
-    ProcessBuilder command =
-        new ProcessBuilder(script, "class-archive", classes.toString()).redirectErrorStream(true);
+    ProcessBuilder command = new ProcessBuilder(script, "class-archive").redirectErrorStream(true);
     command.environment().keySet().removeAll(JVM_VARIABLES);
+    command.environment().put("MILENA_CLASS_LIST", classes.toString());
     command.environment().put("MILENA_OPTS", layoutOptions());
     Process process = command.start();
     List<String> said = process.inputReader().lines().toList();

@@ -66,7 +66,8 @@ final class CompletionCommand implements Runnable {
   @Override
   public void run() {
     if (listsCandidates && !words.isEmpty()) {
-      new Completion(Main.commandLine(words.size() > 1 ? words.get(0) : "").getCommandSpec())
+      String[] finished = words.subList(0, words.size() - 1).toArray(String[]::new);
+      new Completion(Main.commandLine(finished).getCommandSpec())
           .candidates(words)
           .forEach(System.out::println);
     } else {

@@ -70,7 +70,7 @@ final class KafkaSpellings {
     }
   }
 
-  /** The names go first, because other arguments, such as the values to produce, follow them. */
+  /** The names go first, because that is the place of their argument. */
   private static void liftNames(String option, List<String> words) {
     List<String> names = new ArrayList<>();
     for (int i = 0; i < words.size() && !words.get(i).equals("--"); i++) {

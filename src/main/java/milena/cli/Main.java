@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import milena.backup.cli.BackupCommand;
 import milena.backup.cli.RestoreCommand;
 import milena.balancer.cli.BalancerCommand;
+import milena.cli.client.ClusterCommandGroup;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.ProfilesCommand;
 import milena.cli.client.UsageError;
@@ -109,19 +110,19 @@ final class Main implements Runnable {
   private Main() {}
 
   /**
-   * Creates the parser. It has only the command that this word names, if there is one, because
+   * Creates the parser. It has only the command that the first words name, if there is one, because
    * reading the annotations of all takes longer than most commands run.
    */
-  static CommandLine commandLine(String word) {
+  static CommandLine commandLine(String... words) {
     CommandLine line = new CommandLine(new Main());
     List<Class<?>> all = SECTIONS.stream().flatMap(each -> Stream.of(each.commands())).toList();
+    String word = words.length == 0 ? "" : words[0];
     // A plural name also works in the singular.
-    Optional<Class<?>> named =
-        all.stream().filter(each -> List.of(word, word + "s").contains(nameOf(each))).findFirst();
+    Optional<Class<?>> named = find(all, List.of(word, word + "s"));
     if (named.isPresent()) {
       String name = nameOf(named.get());
-      line.addSubcommand(
-          name, named.get(), name.equals(word) ? new String[0] : new String[] {word});
+      String[] aliases = name.equals(word) ? new String[0] : new String[] {word};
+      line.addSubcommand(name, narrowed(named.get(), words.length > 1 ? words[1] : ""), aliases);
     } else {
       all.forEach(line::addSubcommand);
       Map<String, IHelpSectionRenderer> help = line.getHelpSectionMap();
@@ -130,6 +131,22 @@ final class Main implements Runnable {
     }
     KafkaSpellings.addTo(line.getCommandSpec());
     return line;
+  }
+
+  /**
+   * A group of cluster commands only holds the options before its subcommand, so it may be left
+   * out.
+   */
+  private static Object narrowed(Class<?> command, String nextWord) {
+    Optional<Class<?>> subcommand =
+        find(List.of(command.getAnnotation(Command.class).subcommands()), List.of(nextWord));
+    return subcommand.isPresent() && ClusterCommandGroup.class.isAssignableFrom(command)
+        ? CommandSpec.create().addSubcommand(nextWord, new CommandLine(subcommand.get()))
+        : command;
+  }
+
+  private static Optional<Class<?>> find(List<Class<?>> commands, List<String> names) {
+    return commands.stream().filter(each -> names.contains(nameOf(each))).findFirst();
   }
 
   /** Lists each command with the first sentence of its description. */
@@ -152,7 +169,7 @@ final class Main implements Runnable {
 
   static int run(String... arguments) {
     NativeLibraries.chooseDirectory(List.of());
-    CommandLine line = commandLine(arguments.length == 0 ? "" : arguments[0]);
+    CommandLine line = commandLine(arguments);
     line.setExecutionExceptionHandler(
         (failure, command, parsed) -> {
           if (failure instanceof StartFailure || failure instanceof CommandFailure) {

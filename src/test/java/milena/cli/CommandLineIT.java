@@ -202,7 +202,9 @@ public class CommandLineIT extends JUnitSuite {
     assertTrue(java.toFile().setExecutable(true));
     Path classes = folder.newFile().toPath();
     String javaHome = "JAVA_HOME=" + java.getParent().getParent();
-    Process script = process(List.of("env", javaHome, "" + SCRIPT, "class-archive", "" + classes));
+    Process script =
+        process(
+            List.of("env", javaHome, "MILENA_CLASS_LIST=" + classes, "" + SCRIPT, "class-archive"));
     awaitLine(script, "dumping");
     List<ProcessHandle> children = script.descendants().toList();
     script.getOutputStream().close(); // as the node's exit does

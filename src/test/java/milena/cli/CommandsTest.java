@@ -41,8 +41,8 @@ public class CommandsTest extends JUnitSuite {
             "topics --describe --topic delete", "topics describe delete",
             "group --reset-offsets --topic t --to 1 --group g",
                 "groups reset-offsets g -t t --to 1",
-            "produce value --topic t", "produce t value",
-            "produce --topic t -- --topic u", "produce t -- --topic u")
+            "topics delete b --topic a", "topics delete a b",
+            "topics delete --topic a -- --topic b", "topics delete a -- --topic b")
         .forEach((kafkas, ours) -> assertEquals(kafkas, parsed(ours), parsed(kafkas)));
   }
 
@@ -60,7 +60,7 @@ public class CommandsTest extends JUnitSuite {
 
   private static List<String> parsed(String line) {
     String[] words = line.split(" ");
-    ParseResult result = Main.commandLine(words[0]).parseArgs(words);
+    ParseResult result = Main.commandLine(words).parseArgs(words);
     while (result.hasSubcommand()) {
       result = result.subcommand();
     }
@@ -72,7 +72,7 @@ public class CommandsTest extends JUnitSuite {
   @Test
   public void aClusterCommandThatAsksForConfirmationNamesItsCluster() {
     Set<String> silent =
-        all(Main.commandLine("").getCommandSpec())
+        all(Main.commandLine().getCommandSpec())
             .filter(
                 each ->
                     each.userObject() instanceof ClientCommand && each.findOption("--yes") != null)
@@ -87,7 +87,7 @@ public class CommandsTest extends JUnitSuite {
     String actual = Files.readString(REFERENCE);
     StringBuilder page =
         new StringBuilder(actual.substring(0, actual.indexOf(MARKER)) + MARKER + "\n");
-    CommandSpec root = Main.commandLine("").getCommandSpec();
+    CommandSpec root = Main.commandLine().getCommandSpec();
     page.append("\n## milena\n").append(help(root));
     page.append("\n## Common options\n").append(commonOptions(root));
     all(root).skip(1).forEach(command -> page.append(section(command)));

@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import milena.common.config.SettingUnits;
 import milena.retention.CleanupChange;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -35,8 +37,17 @@ public final class Configs {
    */
   public static CleanupChange change(
       ConfigResource resource, Map<String, String> set, Collection<String> unset) {
+    return parsed(() -> CleanupChange.parse(resource, set, unset));
+  }
+
+  /** As {@link #change}, for values that change no existing settings. */
+  public static Map<String, String> withoutUnits(Map<String, String> values) {
+    return parsed(() -> SettingUnits.convert(values));
+  }
+
+  private static <T> T parsed(Supplier<T> parser) {
     try {
-      return CleanupChange.parse(resource, set, unset);
+      return parser.get();
     } catch (IllegalArgumentException e) {
       throw new UsageError(e.getMessage());
     }

@@ -153,7 +153,10 @@ public class EverydayToolsIT extends JUnitSuite {
   }
 
   @Test
-  public void settingsTakeUnits() {
+  public void settingsTakeUnits() throws IOException {
+    assertEquals(
+        5_000_000,
+        json("quotas set --user ann producer_byte_rate=5MB").at("/set/producer_byte_rate").asInt());
     run("topics create sized --config retention.ms=7d").succeeded();
     run("topics alter sized --config segment.ms=1h").succeeded();
     run("configs set topic sized retention.bytes=10GiB").succeeded();

@@ -2,6 +2,7 @@ package milena.cli.client.admin;
 
 import static milena.cli.client.Results.await;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterCommandGroup;
+import milena.cli.client.Configs;
 import milena.cli.client.Destructive;
 import milena.cli.client.ResultTable;
 import milena.cli.client.UsageError;
@@ -134,15 +136,28 @@ public final class QuotasCommand extends ClusterCommandGroup {
 
   @Command(name = "set", description = "Sets quotas.")
   static final class SetThem extends Changing {
-    @Parameters(arity = "1..*", paramLabel = "QUOTA=VALUE", description = "New values.")
-    private Map<String, Double> quotas = new LinkedHashMap<>();
+    @Parameters(
+        arity = "1..*",
+        paramLabel = "QUOTA=VALUE",
+        description = "New values. A byte rate may have a unit, such as 5MB.")
+    private Map<String, String> given = new LinkedHashMap<>();
 
     @Override
     protected void run() {
+      Map<String, Double> quotas = new LinkedHashMap<>();
+      Configs.withoutUnits(given).forEach((key, value) -> quotas.put(key, number(key, value)));
       List<ClientQuotaAlteration.Op> changes = new ArrayList<>();
       quotas.forEach((key, value) -> changes.add(new ClientQuotaAlteration.Op(key, value)));
       alter(changes);
       tell("Set " + String.join(", ", quotas.keySet()) + ".", Map.of("set", quotas));
+    }
+
+    private static double number(String key, String value) {
+      try {
+        return new BigDecimal(value.strip()).doubleValue();
+      } catch (NumberFormatException e) {
+        throw new UsageError(key + " can't be '" + value + "'.");
+      }
     }
   }
 

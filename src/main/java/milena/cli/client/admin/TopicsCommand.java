@@ -157,7 +157,7 @@ public final class TopicsCommand extends ClusterCommandGroup {
         requested.put(
             name,
             new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
-                .configs(Configs.change(Configs.topic(name), configs, List.of()).set()));
+                .configs(Configs.withoutUnits(configs)));
       }
       reportEach(
           "Created",
