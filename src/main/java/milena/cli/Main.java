@@ -125,6 +125,9 @@ final class Main implements Runnable {
       line.addSubcommand(name, narrowed(named.get(), words.length > 1 ? words[1] : ""), aliases);
     } else {
       all.forEach(line::addSubcommand);
+      line.getCommandSpec()
+          .parser()
+          .stopAtUnmatched(true); // or --help would hide a misspelt command
       Map<String, IHelpSectionRenderer> help = line.getHelpSectionMap();
       help.remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
       help.put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, Main::commandList);
