@@ -41,7 +41,7 @@ public class CommandsTest extends JUnitSuite {
             "topics --describe --topic delete", "topics describe delete",
             "group --reset-offsets --topic t --to 1 --group g",
                 "groups reset-offsets g -t t --to 1",
-            "topics delete b --topic a", "topics delete a b",
+            "produce value --topic t", "produce t value",
             "topics delete --topic a -- --topic b", "topics delete a -- --topic b")
         .forEach((kafkas, ours) -> assertEquals(kafkas, parsed(ours), parsed(kafkas)));
   }
