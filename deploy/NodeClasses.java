@@ -1,3 +1,4 @@
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class NodeClasses {
             .topic(TOPIC, NODES, Map.of("flush.messages", "1"))
             .start()) {
       use(cluster, "classic");
+      runCommands(cluster);
       int controller = cluster.controllerId();
       cluster.killNode(controller);
       use(cluster, "consumer");
@@ -36,6 +38,22 @@ public final class NodeClasses {
       cluster.stopNode(cluster.controllerId());
     }
     Launch.main(new String[] {"start", "--check"});
+  }
+
+  /** The commands of bin/milena use the same archive. */
+  private static void runCommands(MilenaCluster cluster) throws Exception {
+    Method run = Class.forName("milena.cli.Main").getDeclaredMethod("run", String[].class);
+    run.setAccessible(true);
+    for (String command :
+        List.of(
+            "topics list",
+            "topics describe --json",
+            "groups list",
+            "groups describe classic",
+            "produce topic value",
+            "consume topic --max 1")) {
+      run.invoke(null, (Object) (command + " -b " + cluster.bootstrapServers()).split(" "));
+    }
   }
 
   private static void use(MilenaCluster cluster, String groupProtocol) throws Exception {
