@@ -28,6 +28,7 @@ import milena.node.plugins.ControllerPolicies;
 import milena.node.plugins.NodeGroupPlugins;
 import milena.node.settings.NodeConfig;
 import milena.record.KeySource;
+import milena.schemas.http.SchemaActions;
 import milena.schemas.http.SchemasPage;
 import milena.schemas.http.SubjectsPage;
 import milena.schemas.http.UserSchemas;
@@ -99,8 +100,19 @@ final class NodeFeatures {
         "subject",
         (cluster, self, query) -> SchemasPage.ofSubject(new UserSchemas(cluster, schemas), query),
         "topic/schemas",
-        (cluster, self, query) ->
-            SchemasPage.of(cluster, new UserSchemas(cluster, schemas), query));
+        (cluster, self, query) -> SchemasPage.of(cluster, new UserSchemas(cluster, schemas), query),
+        "subject/check",
+        (ConsolePage.Action)
+            (cluster, query, body) ->
+                new SchemaActions(schemas.get(), cluster, query, body).check(),
+        "subject/register",
+        (ConsolePage.Action)
+            (cluster, query, body) ->
+                new SchemaActions(schemas.get(), cluster, query, body).register(),
+        "subject/config",
+        (ConsolePage.Action)
+            (cluster, query, body) ->
+                new SchemaActions(schemas.get(), cluster, query, body).configure());
   }
 
   /** Returns the schemas for one request to the console's own pages. */

@@ -5,7 +5,7 @@ import { balancer } from './balancer.js';
 import { access, broker, brokers } from './cluster.js';
 import { group, groups } from './groups.js';
 import { mirrors } from './mirrors.js';
-import { clean, link, problem } from './parts.js';
+import { clean, link, problem, readOnly } from './parts.js';
 import { subject, subjects } from './schemas.js';
 import { start } from './start.js';
 import { topic } from './topic.js';
@@ -28,10 +28,10 @@ const pages = {
 const NAV = [
   ['topics', 'Topics'],
   ['groups', 'Groups'],
-  ['subjects', 'Schemas', 'hasSchemas'],
-  ['mirrors', 'Mirrors', 'hasMirrors'],
+  ['subjects', 'Schemas', (cluster) => cluster.hasSchemas || session.write],
+  ['mirrors', 'Mirrors', (cluster) => cluster.hasMirrors],
   ['brokers', 'Brokers'],
-  ['balancer', 'Balancer', 'hasBalancer'],
+  ['balancer', 'Balancer', (cluster) => cluster.hasBalancer],
   ['access', 'Access'],
 ];
 
@@ -63,7 +63,7 @@ const app = {
     const answer = await response.json().catch(() => ({}));
     if (response.ok) return answer;
     const failure = new Error(answer.error || `The node returned status ${response.status}.`);
-    throw Object.assign(failure, { effects: answer.effects });
+    throw Object.assign(failure, { status: response.status, effects: answer.effects });
   },
   draw,
   get session() {
@@ -224,13 +224,14 @@ function frame() {
       h(
         'nav',
         { 'aria-label': 'Pages' },
-        NAV.filter(([, , needs]) => !needs || shown.cluster?.[needs]).map(([to, label]) =>
+        NAV.filter(([, , isShown]) => !isShown || isShown(shown.cluster ?? {})).map(([to, label]) =>
           h('a', { href: '#' + to, 'aria-current': to === section ? 'page' : null }, label),
         ),
       ),
       h(
         'div',
         { class: 'status' },
+        !session.write && readOnly(),
         h('span', { role: 'status' }, health(shown.cluster)),
         user(),
       ),
@@ -401,6 +402,12 @@ for (const type of ['click', 'submit', 'input', 'change']) {
     action?.(event, element, app, shown?.params);
   });
 }
+
+// A form names in data-edit what an edit of any of its fields does.
+document.addEventListener('input', (event) => {
+  const form = event.target.closest('[data-edit]');
+  if (form) shown.page.actions[form.dataset.edit](event, form, app, shown.params);
+});
 
 document.addEventListener('keydown', (event) => {
   const panel = event.key === 'Escape' && document.querySelector('.panel[open]');

@@ -2,7 +2,7 @@
 import { h } from './dom.js';
 import { clock, count, duration, number, time } from './format.js';
 import { diagnose, events, remember } from './diagnosis.js';
-import { filter, grid, line, link, panel, table, tell } from './parts.js';
+import { change, filter, grid, line, link, table, tell } from './parts.js';
 
 const COLUMNS = [
   { label: 'Group', sort: '' },
@@ -97,6 +97,10 @@ export const group = {
     { name, page, sort: sort || 'partition', desc },
   ],
 
+  opened(app, params, isNew) {
+    if (isNew) preview = null;
+  },
+
   arrived: (data) => remember(data),
 
   view(data, params, app) {
@@ -125,9 +129,8 @@ export const group = {
           { class: 'notice warn' },
           h('p', {}, `${count(data.lostLetters, 'dead-letter record')} lost. The brokers' logs say why.`),
         ),
-      app.session.write &&
-        data.type !== 'share' && // it commits no offsets
-        h('div', { class: 'tools' }, reset(data)),
+      data.type !== 'share' && // it commits no offsets
+        h('div', { class: 'tools' }, reset(data, app)),
       table(
         PARTS,
         data.rows,
@@ -173,40 +176,42 @@ export const group = {
     async plan(event, form, app, params) {
       event.preventDefault();
       const { to, at, topic } = form.elements;
+      const mine = (preview = {});
       try {
-        const plan = await app.ask(
-          'group/plan',
-          { name: params.name },
-          { to: to.value, time: new Date(at.value).getTime(), topic: topic.value },
-        );
-        plans.set(params.name, plan.moves);
-        app.draw();
+        const body = { to: to.value, time: new Date(at.value).getTime(), topic: topic.value };
+        Object.assign(mine, await app.ask('group/plan', { name: params.name }, body));
       } catch (failure) {
         tell(failure.message, true);
       }
+      app.draw();
     },
     async execute(event, button, app, params) {
       try {
-        const done = await app.ask(
-          'group/reset',
-          { name: params.name },
-          { moves: plans.get(params.name) },
-        );
+        const done = await app.ask('group/reset', { name: params.name }, { moves: preview.moves });
         tell(`${count(done.moves.length, 'offset')} changed.`);
-        plans.delete(params.name);
+        preview = { warnings: done.warnings };
         app.draw();
       } catch (failure) {
         tell(failure.message, true);
       }
     },
-    cancel(event, button, app, params) {
-      plans.delete(params.name);
+    /** The time and the list never contradict each other. */
+    edit({ target }, form, app) {
+      const { to, at } = form.elements;
+      if (target === at) to.value = 'time';
+      if (to.value !== 'time') at.value = '';
+      preview = null;
+      app.draw();
+    },
+    cancel(event, button, app) {
+      preview = null;
       app.draw();
     },
   },
 };
 
-const plans = new Map();
+/** The `moves` and `warnings` for what the reset form says now; null once it is edited. */
+let preview = null;
 
 /** The most rows of a table without pages. */
 const MOST = 200;
@@ -300,15 +305,16 @@ function happened(name) {
 }
 
 /** First shows what it would do. */
-function reset({ name, members }) {
-  const moves = plans.get(name);
-  return panel(
+function reset({ name, members }, app) {
+  const { moves, warnings = [] } = preview ?? {};
+  return change(
+    app,
     'Reset offsets',
     members.length > 0 &&
       h('p', { class: 'warn' }, 'Stop the members first: the group must be empty.'),
     h(
       'form',
-      { 'data-do': 'plan' },
+      { 'data-do': 'plan', 'data-edit': 'edit', 'data-key': name },
       h(
         'label',
         {},
@@ -327,6 +333,7 @@ function reset({ name, members }) {
       h('label', {}, 'Topic', h('input', { name: 'topic', placeholder: 'all topics' })),
       h('button', {}, 'Preview'),
     ),
+    warnings.map((warning) => h('p', { class: 'warn', role: 'alert' }, warning)),
     moves && [
       grid(
         ['Partition', ['From', 'number'], ['To', 'number'], ['Change', 'number']],
@@ -335,7 +342,7 @@ function reset({ name, members }) {
           h('td', {}, `${move.topic} ${move.partition}`),
           h('td', { class: 'number' }, number(move.from)),
           h('td', { class: 'number' }, number(move.to)),
-          h('td', { class: 'number' }, move.from === null ? 'new' : change(move.to - move.from)),
+          h('td', { class: 'number' }, move.from === null ? 'new' : signed(move.to - move.from)),
         ],
       ),
       rest(moves),
@@ -354,4 +361,4 @@ function reset({ name, members }) {
   );
 }
 
-const change = (n) => (n > 0 ? '+' : '') + number(n);
+const signed = (n) => (n > 0 ? '+' : '') + number(n);

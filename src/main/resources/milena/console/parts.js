@@ -140,7 +140,26 @@ export function filter(params, label) {
 
 /** A button that opens a form above the page, so that nothing moves. */
 export const panel = (label, ...content) =>
-  h('details', { class: 'panel' }, h('summary', {}, label), h('div', { class: 'sheet' }, content));
+  h(
+    'details',
+    { class: 'panel', name: 'panel', 'data-key': label }, // the name keeps only one open
+    h('summary', {}, label),
+    h('div', { class: 'sheet' }, content),
+  );
+
+const READ_ONLY = 'This console is read-only. Set milena.http.write=true to allow changes.';
+
+/** Stands for an action in a read-only console. */
+export const locked = (label) =>
+  h('button', { class: 'locked', disabled: true, title: READ_ONLY }, label);
+
+/** Says why the buttons are disabled, also to those who have no pointer. */
+export const readOnly = () =>
+  h('span', { class: 'quiet', title: READ_ONLY }, 'Read-only (milena.http.write)');
+
+/** A panel whose form changes the cluster. */
+export const change = (app, label, ...content) =>
+  app.session.write ? panel(label, ...content) : locked(label);
 
 export const line = (...parts) =>
   h(
@@ -174,6 +193,7 @@ export function settings(data, params, app, own) {
         h('input', { type: 'checkbox', name: 'all', checked: !!params.all, 'data-do': 'filter' }),
         'Show defaults',
       ),
+      !app.session.write && locked('Change a setting'),
     ),
     rows.length
       ? h(
@@ -221,6 +241,8 @@ export function settings(data, params, app, own) {
   ];
 }
 
+const SETTING_LOSS = { title: 'This change may delete records', label: 'Save and delete records' };
+
 /** Saves a setting from its form. The node rejects a change that deletes records until it is confirmed. */
 export async function set(event, form, app, params) {
   event.preventDefault();
@@ -233,31 +255,34 @@ export async function set(event, form, app, params) {
       if (isRemoved) form.reset();
     } catch (failure) {
       if (!failure.effects) tell(failure.message, true);
-      else if (await confirmLoss(failure.effects)) await save(true);
+      else if (await confirmLoss({ ...SETTING_LOSS, effects: failure.effects })) await save(true);
       else form.reset();
     }
   };
   await save();
 }
 
-/** Asks whether records may be deleted. Cancel has the focus, so a second Enter deletes nothing. */
-function confirmLoss(effects) {
+/**
+ * Asks whether records may be deleted. The button never has the focus, so Enter deletes nothing.
+ *
+ * @param name must be typed first, if it is given
+ */
+export function confirmLoss({ title, effects, label, name }) {
   document.querySelector('dialog')?.close();
+  const proceed = h('button', { class: 'danger', value: 'confirm', disabled: !!name }, label);
+  const typed = name && h('input', { autofocus: true, autocomplete: 'off', spellcheck: 'false' });
+  typed?.addEventListener('input', () => (proceed.disabled = typed.value !== name));
   const dialog = h(
     'dialog',
     { role: 'alertdialog', 'aria-labelledby': 'loss-title', 'aria-describedby': 'loss' },
-    h('h2', { id: 'loss-title' }, 'This change may delete records'),
+    h('h2', { id: 'loss-title' }, title),
     h(
       'div',
       { id: 'loss' },
       effects.map((effect) => h('p', {}, effect)),
     ),
-    h(
-      'form',
-      { method: 'dialog' },
-      h('button', { autofocus: true }, 'Cancel'),
-      h('button', { class: 'danger', value: 'confirm' }, 'Save and delete records'),
-    ),
+    typed && h('label', {}, h('span', {}, 'To confirm, type ', h('code', {}, name)), typed),
+    h('form', { method: 'dialog' }, h('button', { autofocus: !name }, 'Cancel'), proceed),
   );
   // Outside of the body, where a live update would remove it.
   document.documentElement.append(dialog);

@@ -1,12 +1,17 @@
 // The records of a topic: the newest first, or a search that goes on while somebody looks.
 import { h } from './dom.js';
+import { LIMIT, exportRecords } from './export.js';
 import { bytes, count, dump, indented, number, time } from './format.js';
-import { link, panel, tell } from './parts.js';
+import { link, locked, panel, tell } from './parts.js';
+import { canCopy, entered, fill, sender } from './sender.js';
 
 const PAGE = 50;
 
-/** The node sends no more of a key or a value. */
-const SHOWN_BYTES = 65536;
+/** The label of a record that read_committed consumers don't get, and the reason. */
+const TRANSACTIONS = {
+  ABORTED: ['aborted', 'Its transaction was aborted: read_committed consumers never get it.'],
+  OPEN: ['open', 'It is in or after an open transaction: read_committed consumers don’t get it yet.'],
+};
 
 /** The records whose details are shown; the others don't cost the making of them. */
 const unfolded = new Set();
@@ -24,17 +29,18 @@ const begun = (question) => ({
   isBusy: true,
   isStopped: false,
   error: null,
+  exported: null, // the progress of an export, and then its message
 });
 
 export const records = {
-  opened(app, { name, partition, from, at, key, text }, isNew) {
+  opened(app, { name, partition, from, at, key, text, where }, isNew) {
     const begin =
       from === 'time' && at
         ? `time:${new Date(at).getTime()}`
         : from === 'offset' && at
           ? `offset:${at}`
           : null;
-    const question = { name, partition, key, text, from: begin };
+    const question = { name, partition, key, text, where, from: begin };
     if (isNew || !list || JSON.stringify(question) !== JSON.stringify(list.question)) {
       list = begun(question);
       if (isNew) unfolded.clear();
@@ -59,18 +65,24 @@ export const records = {
         'div',
         { class: 'tools' },
         tools(data, params),
-        app.session.write && !data.internal && sender(data),
+        exporter(),
+        !data.internal && sender(data, app),
       ),
       isNewest &&
         newer > 0 &&
-        !params.text &&
-        !params.key &&
+        !isFiltered(params) &&
         h(
           'p',
           { class: 'newer' },
           h('button', { class: 'main', 'data-do': 'again' }, `${count(newer, 'newer record')} ↑`),
         ),
-      list.error && h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, list.error)),
+      // A filter is invalid while it is being typed, which is no cause for alarm.
+      list.error &&
+        h(
+          'div',
+          { class: list.error.status === 400 ? 'notice' : 'notice bad', role: 'alert' },
+          h('p', {}, list.error.message),
+        ),
       list.found.length > 0 && [
         h(
           'div',
@@ -95,23 +107,32 @@ export const records = {
     },
     async send(event, form, app, params) {
       event.preventDefault();
-      const { key, value, partition, encode } = form.elements;
       try {
-        const sent = await app.ask(
-          'topic/records',
-          { name: params.name },
-          {
-            key: key.value === '' ? null : key.value,
-            value: value.value,
-            encode: encode?.checked,
-            partition: partition.value === '' ? null : Number(partition.value),
-          },
-        );
+        const sent = await app.ask('topic/records', { name: params.name }, entered(form));
         tell(`Sent: partition ${sent.partition}, offset ${number(sent.offset)}.`);
         restart(app);
       } catch (failure) {
         tell(failure.message, true);
       }
+    },
+    async export(event, button, app) {
+      const mine = list;
+      const job = (mine.exported = {
+        found: 0,
+        get isStopped() {
+          return this.isCancelled || mine !== list;
+        },
+      });
+      app.draw();
+      try {
+        job.message = await exportRecords(app, mine.question, button.dataset.format, job);
+      } catch (failure) {
+        job.message = failure.message;
+      }
+      app.draw();
+    },
+    stopExport() {
+      list.exported.isCancelled = true;
     },
     unfold(event, summary, app) {
       const { record } = summary.dataset;
@@ -127,15 +148,12 @@ export const records = {
     },
     resend(event, button) {
       const record = list.found.find((each) => id(each) === button.dataset.record);
-      const form = document.querySelector('form[data-do=send]');
-      form.closest('details').open = true;
-      form.elements.key.value = record.key?.text ?? '';
-      form.elements.value.value = record.value?.text ?? '';
-      if (form.elements.encode) form.elements.encode.checked = record.value.decoded;
-      form.elements.value.focus();
+      fill(document.querySelector('form[data-do=send]'), record);
     },
   },
 };
+
+const isFiltered = ({ text, key, where }) => !!(text || key || where);
 
 const id = (record) => `${record.partition}-${record.offset}`;
 
@@ -156,7 +174,7 @@ async function copy(text) {
   }
 }
 
-function restart(app) {
+export function restart(app) {
   list = begun(list.question);
   search(app, list);
 }
@@ -190,7 +208,7 @@ async function search(app, mine) {
     );
   } catch (failure) {
     if (failure.name === 'AbortError') return;
-    mine.error = failure.message;
+    mine.error = failure;
   }
   mine.isBusy = false;
   if (mine === list) app.draw();
@@ -211,7 +229,8 @@ function tools(data, params) {
     });
   return [
     input('text', 'search', 'Find text'),
-    input('key', 'text', 'Key'),
+    input('key', 'text', 'Key', { class: 'short' }),
+    input('where', 'text', 'field.path=value', { 'aria-label': 'Field filter' }),
     data.partitions > 1 &&
       h(
         'label',
@@ -247,16 +266,24 @@ function row(record, app, text, data) {
       h('span', { class: 'number' }, String(record.partition)),
       h('span', { class: 'number' }, String(record.offset)),
       h('code', { class: 'key' }, marked(brief(record.key, 60), text)),
-      h('code', { class: 'value' }, marked(brief(record.value, text ? SHOWN_BYTES : 400), text)),
+      h(
+        'code',
+        { class: 'value' },
+        record.transaction && tag(...TRANSACTIONS[record.transaction]),
+        marked(brief(record.value, text ? Infinity : 400), text),
+      ),
     ),
     unfolded.has(id(record)) && details(record, app, data),
   );
 }
 
+const tag = (label, title) => h('span', { class: 'tag', title }, label);
+
 function details(record, app, data) {
   return h(
     'div',
     { class: 'whole' },
+    record.transaction && h('section', { class: 'warn' }, TRANSACTIONS[record.transaction][1]),
     record.key && h('section', {}, heading('Key', record, 'key'), whole(record.key)),
     h(
       'section',
@@ -280,11 +307,11 @@ function details(record, app, data) {
           ]),
         ),
       ),
-    app.session.write &&
-      isText(record.value) &&
-      (record.value.decoded ? data.hasSchema : !record.key?.decoded) &&
-      (!record.key || isText(record.key)) &&
-      h('button', { 'data-do': 'resend', 'data-record': id(record) }, 'Send one like this'),
+    !data.internal &&
+      canCopy(record, data) &&
+      (app.session.write
+        ? h('button', { 'data-do': 'resend', 'data-record': id(record) }, 'Send one like this')
+        : locked('Send one like this')),
   );
 }
 
@@ -319,9 +346,6 @@ function coloured(text) {
 }
 
 const TOKENS = /("(?:[^"\\]|\\.)*")(?=(:)|)|([\w.+-]+)|[^"\w.+-]+/g;
-
-/** Whether all of it is shown, as text. */
-const isText = (shown) => !!shown && shown.text !== null && shown.size <= SHOWN_BYTES;
 
 /** Begins shortly before the text that was searched, and marks it. */
 function marked(shown, text) {
@@ -360,19 +384,18 @@ function decodedWith({ id, subject, version, deleted }) {
 function whole(shown) {
   const schema =
     shown.hex?.startsWith('00') && shown.size > 5 ? parseInt(shown.hex.slice(2, 10), 16) : null;
-  const isCut = shown.text === null ? shown.size * 2 > shown.hex.length : shown.size > SHOWN_BYTES;
   return [
     h('pre', {}, shown.text === null ? dump(shown.hex) : coloured(shown.text)),
     schema !== null &&
       schema < 1000000 &&
       h('p', { class: 'quiet' }, `Seems to name schema ${schema}, but can’t be decoded with it.`),
     shown.decoded && decodedWith(shown.schema),
-    isCut && h('p', { class: 'quiet' }, `Only the beginning of ${bytes(shown.size)}.`),
+    shown.cut && h('p', { class: 'quiet' }, `Only the beginning of ${bytes(shown.size)}.`),
   ];
 }
 
 function end(data, params) {
-  const isSearch = params.text || params.key;
+  const isSearch = isFiltered(params);
   const searched = isSearch
     ? `${count(list.scanned, 'record')} searched` +
       (list.upTo && list.next
@@ -388,6 +411,7 @@ function end(data, params) {
     );
   }
   if (!list.found.length && !list.next) {
+    if (list.error) return null;
     return h(
       'div',
       { class: 'empty' },
@@ -416,33 +440,20 @@ function end(data, params) {
   );
 }
 
-function sender(data) {
+function exporter() {
+  const job = list.exported;
+  const button = (format, label) =>
+    h('button', { 'data-do': 'export', 'data-format': format }, label);
   return panel(
-    'Send a record',
+    'Export',
+    h('p', {}, `Saves the records that match the filters, up to ${LIMIT}.`),
     h(
-      'form',
-      { 'data-do': 'send' },
-      h('label', {}, 'Key', h('input', { name: 'key', placeholder: 'none' })),
-      h(
-        'label',
-        {},
-        'Partition',
-        h('input', { name: 'partition', type: 'number', min: 0, placeholder: 'by key' }),
-      ),
-      h(
-        'label',
-        { class: 'wide' },
-        'Value',
-        h('textarea', { name: 'value', rows: 4, spellcheck: 'false' }),
-      ),
-      data.hasSchema &&
-        h(
-          'label',
-          { class: 'wide check' },
-          h('input', { name: 'encode', type: 'checkbox', checked: true }),
-          'Encode the JSON with the topic’s latest schemas',
-        ),
-      h('button', { class: 'main' }, 'Send'),
+      'p',
+      { class: 'buttons' },
+      job && !job.message
+        ? h('button', { 'data-do': 'stopExport' }, 'Stop and save')
+        : [button('jsonl', 'JSON Lines'), button('csv', 'CSV for spreadsheets')],
     ),
+    h('p', { role: 'status' }, job && (job.message ?? `Found ${count(job.found, 'record')}…`)),
   );
 }

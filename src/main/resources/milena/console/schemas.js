@@ -2,8 +2,8 @@
 import { h } from './dom.js';
 import { count, time } from './format.js';
 import { line, link, table } from './parts.js';
+import { TYPES, compatibility, forgetCheck, registration, schemaActions } from './registration.js';
 
-const TYPES = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 const TAGS = { '+': 'ins', '-': 'del', ' ': 'span' };
 
 const COLUMNS = [
@@ -11,41 +11,52 @@ const COLUMNS = [
   { label: 'Type', sort: 'type' },
   { label: 'Latest version', sort: 'version', kind: 'number', desc: true },
   { label: 'Schema id', sort: 'id', kind: 'number opt', desc: true },
+  { label: 'Compatibility', kind: 'opt' },
 ];
 
 export const subjects = {
   source: ({ sort, desc, page }) => ['subjects', { sort, desc, page }],
-  view: (data, params) => [
+  opened: forgetCheck,
+  actions: schemaActions,
+  view: (data, params, app) => [
     h('div', { class: 'title' }, h('h1', {}, 'Schemas')),
+    h('div', { class: 'tools' }, registration(app, {}, params)),
     table(COLUMNS, data.subjects, params, 'subjects', cells, 'There is no subject to show.'),
   ],
 };
 
-const cells = ({ name, type, version, id }) => [
+const cells = ({ name, type, version, id, compatibility }) => [
   h('td', { class: 'name' }, h('a', { href: link('subject', { subject: name }) }, name)),
   h('td', {}, TYPES[type]),
   h('td', { class: 'number' }, String(version)),
   h('td', { class: 'number opt' }, String(id)),
+  h('td', { class: 'opt' }, compatibility),
 ];
 
 export const subject = {
   source: ({ subject, version, base }) => ['subject', { subject, version, base }],
-  view: ({ shown }) => [
+  opened: forgetCheck,
+  actions: schemaActions,
+  view: ({ shown }, params, app) => [
     h('div', { class: 'title' }, h('h1', {}, shown.subject)),
+    tools(shown, params, app),
     ...history(shown, 'subject', {}),
   ],
 };
 
-export function schemas({ subjects, shown }, { name, tab }) {
+const tools = (shown, params, app) =>
+  h('div', { class: 'tools' }, compatibility(app, shown), registration(app, shown, params));
+
+export function schemas({ subjects, shown }, params, app) {
+  const { name, tab } = params;
   if (!shown) {
-    return h(
-      'div',
-      { class: 'empty' },
-      h('p', {}, 'This topic has no schema. To add one:'),
-      h('code', {}, `milena schemas register ${name}-value FILE`),
-    );
+    return [
+      h('div', { class: 'tools' }, registration(app, { subject: `${name}-value` }, params)),
+      h('div', { class: 'empty' }, 'This topic has no schema.'),
+    ];
   }
   return [
+    tools(shown, params, app),
     choices('Subject', subjects, 'subject', shown, 'topic', { name, tab }),
     ...history(shown, 'topic', { name, tab }),
   ];

@@ -55,7 +55,7 @@ export const start = {
       data.topics
         ? h('div', { class: 'halves' }, busiest(data), furthest(data))
         : [
-            app.session.write && h('div', { class: 'tools' }, create()),
+            h('div', { class: 'tools' }, create(app)),
             h('div', { class: 'empty' }, noTopic(app)),
           ],
     ];

@@ -1,8 +1,9 @@
 // One topic: its records, partitions, readers, schemas and settings.
 import { h } from './dom.js';
 import { about, bytes, count, number } from './format.js';
-import { link, line, set, settings, table, tabs } from './parts.js';
-import { records } from './records.js';
+import { confirmLoss, link, line, locked, set, settings, table, tabs, tell } from './parts.js';
+import { records, restart } from './records.js';
+import { forgetCheck, schemaActions } from './registration.js';
 import { invalidRecords, schemas } from './schemas.js';
 import { kept } from './topics.js';
 import { groupTable } from './groups.js';
@@ -24,13 +25,14 @@ export const topic = {
   },
 
   opened(app, params, isNew) {
+    forgetCheck();
     if (!params.tab) records.opened(app, params, isNew);
   },
 
   view(data, params, app) {
     const isTopic = 'unwritable' in data;
     return [
-      h('div', { class: 'title' }, h('h1', {}, params.name)),
+      h('div', { class: 'title' }, h('h1', {}, params.name), removals(app)),
       tabs('topic', params, TABS),
       isTopic &&
         line(
@@ -57,12 +59,44 @@ export const topic = {
     ];
   },
 
-  actions: { set, ...records.actions },
+  actions: { set, remove, ...records.actions, ...schemaActions },
 };
+
+const REMOVALS = { empty: 'Empty topic', delete: 'Delete topic' };
+
+const removals = (app) =>
+  h(
+    'div',
+    { class: 'removals' },
+    Object.entries(REMOVALS).map(([kind, label]) =>
+      app.session.write
+        ? h('button', { 'data-do': 'remove', 'data-kind': kind }, label)
+        : locked(label),
+    ),
+  );
+
+/** The node rejects the first request with a preview, and accepts one that repeats the name. */
+async function remove(event, button, app, { name, tab }) {
+  const { kind } = button.dataset;
+  const label = REMOVALS[kind];
+  const request = async (confirm) => {
+    try {
+      await app.ask(`topic/${kind}`, { name }, { confirm });
+      tell(kind === 'delete' ? `Deleted ${name}.` : `Emptied ${name}.`);
+      if (kind === 'delete') app.go('topics', {}, { replace: true });
+      else if (!tab) restart(app);
+    } catch (failure) {
+      const { effects } = failure;
+      if (!effects) tell(failure.message, true);
+      else if (await confirmLoss({ title: `${label} ${name}?`, effects, label, name })) await request(name);
+    }
+  };
+  await request();
+}
 
 function content(data, params, app) {
   if ('settings' in data) return settings(data, params, app, 'topic');
-  if ('subjects' in data) return schemas(data, params);
+  if ('subjects' in data) return schemas(data, params, app);
   if (!('unwritable' in data)) {
     return groupTable(data, params, 'topic', 'No group has committed offsets in this topic.');
   }

@@ -1,7 +1,7 @@
 // The list of topics, and the form for a new one.
 import { h } from './dom.js';
 import { bytes, number, retention } from './format.js';
-import { filter, link, panel, table, tell } from './parts.js';
+import { change, filter, link, table, tell } from './parts.js';
 
 const HEALTH = {
   NO_LEADER: ['bad', 'without leader'],
@@ -48,7 +48,7 @@ export const topics = {
           }),
           'Show internal topics',
         ),
-        app.session.write && create(),
+        create(app),
       ),
       table(
         COLUMNS,
@@ -119,8 +119,9 @@ function state({ health, affected, partitions }) {
   );
 }
 
-export function create() {
-  return panel(
+export function create(app) {
+  return change(
+    app,
     'Create a topic',
     h(
       'form',

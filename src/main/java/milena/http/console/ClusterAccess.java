@@ -1,19 +1,21 @@
 package milena.http.console;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import milena.client.BrokerClient;
 import milena.common.Problem;
-import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
+import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
+import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Authorizer;
 
 /**
  * Accesses the cluster with one user's permissions. Calls that the user may not make are rejected
@@ -48,13 +50,12 @@ public interface ClusterAccess extends BrokerClient {
     return Duration.ofSeconds(10);
   }
 
-  /** Reads committed records from the partition's leader; needs no permission by itself. */
-  CompletionStage<Chunk> read(int leader, TopicIdPartition partition, long offset, int maxBytes);
+  /** The user, for features that authorize and log their own changes. */
+  RequestContext user();
 
-  /**
-   * Whole batches, the first of which may begin before the offset asked for.
-   *
-   * @param end the end offset of the committed records
-   */
-  record Chunk(Errors error, long end, ByteBuffer records) {}
+  /** Empty if the user may do everything. */
+  Optional<Authorizer> authorizer();
+
+  /** Reads records from the partition's leader; needs no permission by itself. */
+  CompletionStage<ReadResponse> read(int leader, ReadRequest request);
 }

@@ -1,8 +1,13 @@
 package milena.http.console;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -19,7 +24,14 @@ import org.apache.kafka.common.config.ConfigResource;
 final class ConsoleApi {
   static final String START = "start";
 
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  /** Numbers keep all their digits, and nothing in a body is dropped. */
+  private static final ObjectMapper MAPPER =
+      JsonMapper.builder()
+          .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .build();
 
   private final int self;
   private final ClusterAccess everything;
@@ -97,17 +109,24 @@ final class ConsoleApi {
           403, "This console is read-only. Set milena.http.write=true to allow changes.");
     }
     String name = query.text("name", "");
-    JsonNode requested = json(body);
+    ObjectNode requested = json(body);
     return switch (route) {
       case "topics" -> TopicActions.create(cluster, self, requested);
       case "topic/records" -> RecordActions.send(cluster, name, requested, clockMs.getAsLong());
+      case "topic/delete" -> new TopicRemoval(cluster, self, name).delete(requested);
+      case "topic/empty" -> new TopicRemoval(cluster, self, name).empty(requested);
       case "topic/settings" ->
           configure(cluster, self, ConfigResource.Type.TOPIC, query, requested);
       case "broker/settings" ->
           configure(cluster, broker(cluster, query), ConfigResource.Type.BROKER, query, requested);
       case "group/plan" -> GroupReset.plan(cluster, name, requested);
       case "group/reset" -> GroupReset.execute(cluster, name, requested);
-      default -> throw new HttpFailure(404, "The console can't change " + route + ".");
+      default -> {
+        if (featurePages.get(route) instanceof ConsolePage.Action action) {
+          yield action.write(cluster, query, body);
+        }
+        throw new HttpFailure(404, "The console can't change " + route + ".");
+      }
     };
   }
 
@@ -129,13 +148,12 @@ final class ConsoleApi {
     return id;
   }
 
-  static JsonNode json(byte[] body) {
+  static ObjectNode json(byte[] body) {
     try {
-      JsonNode node = MAPPER.readTree(body);
-      if (node.isObject()) {
-        return node;
+      if (MAPPER.readTree(body) instanceof ObjectNode object) {
+        return object;
       }
-    } catch (IOException e) {
+    } catch (IOException | NumberFormatException e) {
       // handled below
     }
     throw HttpFailure.invalid("The body must be a JSON object.");

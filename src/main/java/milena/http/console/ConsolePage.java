@@ -11,4 +11,15 @@ public interface ConsolePage {
    * @throws HttpFailure for an error response
    */
   Object read(ClusterAccess cluster, int self, Query query);
+
+  /** A change that a feature adds. Only a writable console runs it, and only for a POST. */
+  @FunctionalInterface
+  interface Action extends ConsolePage {
+    Object write(ClusterAccess cluster, Query query, byte[] body);
+
+    @Override
+    default Object read(ClusterAccess cluster, int self, Query query) {
+      throw new HttpFailure(405, "This path accepts only POST.");
+    }
+  }
 }

@@ -2,9 +2,12 @@ package milena.http.console;
 
 import java.nio.ByteBuffer;
 import milena.record.RecordCursor;
+import milena.record.tools.RecordFilter;
+import org.apache.kafka.common.header.Header;
 
 /** Holds a record's key and value as the console searches and shows them: as JSON if possible. */
-public record DecodedRecord(RecordCursor stored, Part key, Part value) {
+public record DecodedRecord(RecordCursor stored, Part key, Part value)
+    implements RecordFilter.Candidate {
 
   /**
    * @param bytes null for a missing key or a tombstone
@@ -21,5 +24,25 @@ public record DecodedRecord(RecordCursor stored, Part key, Part value) {
 
   static DecodedRecord asStored(RecordCursor record) {
     return new DecodedRecord(record, new Part(record.key(), null), new Part(record.value(), null));
+  }
+
+  @Override
+  public ByteBuffer keyBytes() {
+    return key.bytes();
+  }
+
+  @Override
+  public boolean isKeyDecoded() {
+    return key.schema() != null;
+  }
+
+  @Override
+  public ByteBuffer valueBytes() {
+    return value.bytes();
+  }
+
+  @Override
+  public Header[] headers() {
+    return stored.headers();
   }
 }

@@ -14,7 +14,7 @@ public final class HttpFailure extends RuntimeException {
   private final int status;
   private final transient Map<String, Object> body;
 
-  HttpFailure(int status, String message) {
+  public HttpFailure(int status, String message) {
     this(status, message, Map.of("error", message));
   }
 
@@ -26,9 +26,12 @@ public final class HttpFailure extends RuntimeException {
 
   /** The page shows the effects in a prompt; a script gets them in the error message. */
   static HttpFailure unconfirmed(List<String> effects) {
+    return unconfirmed(effects, "add confirm=true to the URL");
+  }
+
+  static HttpFailure unconfirmed(List<String> effects, String remedy) {
     String message =
-        String.join(" ", effects)
-            + " Nothing was changed. To proceed, add confirm=true to the URL.";
+        String.join(" ", effects) + " Nothing was changed. To proceed, " + remedy + ".";
     return new HttpFailure(409, message, Map.of("error", message, "effects", effects));
   }
 

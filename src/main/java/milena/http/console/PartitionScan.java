@@ -2,12 +2,13 @@ package milena.http.console;
 
 import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.function.Function;
 import milena.common.TopicIdPartition;
-import milena.http.console.ClusterAccess.Chunk;
+import milena.http.console.ShownRecord.Transaction;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
+import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -23,11 +24,16 @@ final class PartitionScan {
   /** A step that read more was too long. */
   private static final int STEP_BYTES_MOST = 8 << 20;
 
+  /** Returns a record as it is shown, if the search wants it. */
+  interface Matcher {
+    Optional<ShownRecord> match(int partition, RecordCursor record, Transaction transaction);
+  }
+
   private final ClusterAccess cluster;
   private final TopicIdPartition id;
   private final int leader;
   private final boolean backwards;
-  private final Function<RecordCursor, Optional<DecodedRecord>> matcher;
+  private final Matcher matcher;
   private final int keep;
   private final long start;
   private final long end;
@@ -45,7 +51,6 @@ final class PartitionScan {
   private long records;
 
   /**
-   * @param matcher returns the record if the search wants it
    * @param start the log's first offset
    * @param end the end offset of the committed records
    * @param at where to go on
@@ -56,7 +61,7 @@ final class PartitionScan {
       TopicIdPartition id,
       int leader,
       boolean backwards,
-      Function<RecordCursor, Optional<DecodedRecord>> matcher,
+      Matcher matcher,
       long start,
       long end,
       long at,
@@ -136,7 +141,12 @@ final class PartitionScan {
    * @return the offset after it
    */
   private long read(long from, long to) {
-    Chunk chunk = BrokerQueries.one(cluster.read(leader, id, from, CHUNK_BYTES));
+    ReadResponse chunk = fetch(from, true);
+    // From the first open transaction on, a read_committed consumer gets nothing.
+    boolean isOpen = chunk.error() == Errors.NONE && !chunk.records().hasRemaining();
+    if (isOpen) {
+      chunk = fetch(from, false);
+    }
     if (chunk.error() == Errors.OFFSET_OUT_OF_RANGE) {
       return to; // deleted meanwhile
     } else if (chunk.error() == Errors.REQUEST_TIMED_OUT) {
@@ -160,7 +170,9 @@ final class PartitionScan {
           return to;
         }
         next = batch.nextOffset();
-        if (!batch.isControl() && !take(cursor.start(batch), from, to)) {
+        Transaction transaction =
+            isOpen ? Transaction.OPEN : isAborted(batch, chunk) ? Transaction.ABORTED : null;
+        if (!batch.isControl() && !take(cursor.start(batch), transaction, from, to)) {
           return found.peekLast().offset() + 1;
         }
       }
@@ -173,8 +185,23 @@ final class PartitionScan {
     return next;
   }
 
+  private ReadResponse fetch(long from, boolean committedOnly) {
+    return BrokerQueries.one(
+        cluster.read(leader, new ReadRequest(id, from, CHUNK_BYTES, 0, committedOnly)));
+  }
+
+  private static boolean isAborted(RecordBatch batch, ReadResponse chunk) {
+    return batch.isTransactional()
+        && chunk.aborted().stream()
+            .anyMatch(
+                each ->
+                    each.producerId() == batch.producerId()
+                        && each.firstOffset() <= batch.baseOffset()
+                        && batch.baseOffset() <= each.lastOffset());
+  }
+
   /** Returns false when enough is found. */
-  private boolean take(RecordCursor record, long from, long to) {
+  private boolean take(RecordCursor record, Transaction transaction, long from, long to) {
     // All of a batch that was read is used, so that none is read once for each of its records.
     long least = backwards ? start : from;
     while (record.next()) {
@@ -187,9 +214,9 @@ final class PartitionScan {
         frontier = record.timestamp();
         at = backwards ? Math.min(at, record.offset()) : at;
       }
-      Optional<DecodedRecord> match = matcher.apply(record);
+      Optional<ShownRecord> match = matcher.match(id.partition(), record, transaction);
       if (match.isPresent()) {
-        ShownRecord shown = ShownRecord.of(id.partition(), match.get());
+        ShownRecord shown = match.get();
         if (backwards) {
           addOlder(shown);
         } else {

@@ -1,18 +1,19 @@
 package milena.http.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import milena.common.Keyed;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
+import milena.record.tools.RecordContent;
+import milena.record.tools.UnusableInput;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -31,33 +32,26 @@ final class RecordActions {
   private RecordActions() {}
 
   /**
-   * @param body {@code key} and {@code value}, null or missing for none, {@code headers} by name,
-   *     and {@code partition}, without which the key decides as in Kafka's producer; with {@code
-   *     encode}, key and value are JSON for the topic's schemas
+   * @param body a {@link RecordContent}, whose {@code headers} may also be an object; {@code
+   *     partition}, without which the key decides as in Kafka's producer; with {@code encode}, key
+   *     and value are JSON for the topic's schemas
    */
-  static Map<String, Object> send(ClusterAccess cluster, String name, JsonNode body, long nowMs) {
+  static Map<String, Object> send(ClusterAccess cluster, String name, ObjectNode body, long nowMs) {
     TopicImage topic = TopicList.find(cluster, name);
-    byte[] key = part(cluster, name, body, true);
-    int count = topic.partitions().size();
-    int index =
-        body.path("partition").isInt()
-            ? body.path("partition").asInt()
-            : key == null
-                ? ThreadLocalRandom.current().nextInt(count)
-                : Utils.toPositive(Utils.murmur2(key)) % count;
+    RecordContent content = content(cluster, name, body);
+    int index = partition(body.path("partition"), content.key(), topic.partitions().size());
     PartitionImage partition = topic.partition(index);
     if (partition == null) {
       throw HttpFailure.notFound("Partition " + index);
     } else if (!partition.hasLeader()) {
       throw new HttpFailure(503, "Partition " + index + " has no leader. Choose another.");
     }
-    List<Header> headers = new ArrayList<>();
-    body.path("headers")
-        .properties()
-        .forEach(each -> headers.add(new RecordHeader(each.getKey(), bytes(each.getValue()))));
     SimpleRecord record =
         new SimpleRecord(
-            nowMs, key, part(cluster, name, body, false), headers.toArray(Header[]::new));
+            Objects.requireNonNullElse(content.timestampMs(), nowMs),
+            content.key(),
+            content.value(),
+            content.headers().toArray(Header[]::new));
     PartitionProduceData data =
         new PartitionProduceData()
             .setIndex(index)
@@ -74,22 +68,33 @@ final class RecordActions {
     return Map.of("partition", index, "offset", produced.baseOffset());
   }
 
-  /** A key without a subject stays text. */
-  private static byte[] part(ClusterAccess cluster, String topic, JsonNode body, boolean isKey) {
-    JsonNode text = body.path(isKey ? "key" : "value");
-    byte[] plain = bytes(text);
-    if (plain == null || !body.path("encode").asBoolean()) {
-      return plain;
+  private static RecordContent content(ClusterAccess cluster, String topic, ObjectNode body) {
+    JsonNode encode = body.remove("encode");
+    if (body.get("headers") instanceof ObjectNode byName) {
+      ArrayNode list = body.putArray("headers");
+      byName
+          .properties()
+          .forEach(
+              each -> list.addObject().put("name", each.getKey()).set("value", each.getValue()));
     }
-    Optional<byte[]> encoded = cluster.schemas().fromJson(topic, text.asText(), isKey);
-    return isKey
-        ? encoded.orElse(plain)
-        : encoded.orElseThrow(() -> HttpFailure.notFound("The subject " + topic + "-value"));
+    try {
+      RecordContent content = RecordContent.of(body);
+      return encode != null && encode.asBoolean()
+          ? cluster.schemas().encode(topic, content)
+          : content;
+    } catch (UnusableInput e) {
+      throw HttpFailure.invalid(e.getMessage());
+    }
   }
 
-  private static byte[] bytes(JsonNode text) {
-    return text.isMissingNode() || text.isNull()
-        ? null
-        : text.asText().getBytes(StandardCharsets.UTF_8);
+  private static int partition(JsonNode chosen, byte[] key, int count) {
+    if (chosen.isInt()) {
+      return chosen.asInt();
+    } else if (!chosen.isMissingNode() && !chosen.isNull()) {
+      throw HttpFailure.invalid("The partition must be a number from 0 to " + (count - 1) + ".");
+    }
+    return key == null
+        ? ThreadLocalRandom.current().nextInt(count)
+        : Utils.toPositive(Utils.murmur2(key)) % count;
   }
 }

@@ -10,14 +10,15 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.common.TopicIdPartition;
 import milena.lag.ClusterOffsets;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import milena.record.RecordCursor;
+import milena.record.tools.RecordFilter;
+import milena.record.tools.UnusableInput;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -72,7 +73,7 @@ final class RecordSearch {
     int limit = (int) query.number("limit", 50, 1, RECORDS_MAX);
     String from = query.text("from", "newest");
     List<PartitionScan> scans =
-        scans(cluster, topic, query, from, matcher(cluster, topic.name(), query), limit);
+        scans(cluster, topic, query, from, matcher(cluster, topic.name(), query, limit), limit);
     boolean backwards = from.equals("newest");
     Comparator<PartitionScan> nearest = Comparator.comparingLong(PartitionScan::frontier);
     long began = nanos.getAsLong();
@@ -99,17 +100,39 @@ final class RecordSearch {
     return respond(scans, records, backwards);
   }
 
-  private Function<RecordCursor, Optional<DecodedRecord>> matcher(
-      ClusterAccess cluster, String topic, Query query) {
-    RecordFilter filter = new RecordFilter(query.text("key", ""), query.text("text", ""));
+  private PartitionScan.Matcher matcher(
+      ClusterAccess cluster, String topic, Query query, int limit) {
+    RecordFilter filter = filter(query);
+    ShownBytes.Limits limits = limits(query, limit);
     TopicSchemas schemas = cluster.schemas();
     long began = nanos.getAsLong();
-    return record -> {
+    return (partition, record, transaction) -> {
       boolean mayDecode = nanos.getAsLong() - began < DECODING_NANOS_MAX;
       DecodedRecord shown =
           mayDecode ? DecodedRecord.of(topic, record, schemas) : DecodedRecord.asStored(record);
-      return Optional.of(shown).filter(filter::accepts);
+      return Optional.of(shown)
+          .filter(filter::accepts)
+          .map(found -> ShownRecord.of(partition, found, transaction, limits));
     };
+  }
+
+  private static RecordFilter filter(Query query) {
+    try {
+      List<String> fields = Stream.ofNullable(query.text("where", null)).toList();
+      return new RecordFilter(query.text("key", null), fields, query.text("text", ""));
+    } catch (UnusableInput e) {
+      throw HttpFailure.invalid(e.getMessage());
+    }
+  }
+
+  /** An export requests each record that was cut again, on its own. */
+  private static ShownBytes.Limits limits(Query query, int limit) {
+    if (!query.flag("export")) {
+      return ShownBytes.Limits.PAGE;
+    }
+    return limit == 1 && query.number("partition", -1, 0, Integer.MAX_VALUE) >= 0
+        ? ShownBytes.Limits.ONE_RECORD
+        : ShownBytes.Limits.EXPORT;
   }
 
   /** The scan whose next record comes first. */
@@ -166,7 +189,7 @@ final class RecordSearch {
       TopicImage topic,
       Query query,
       String from,
-      Function<RecordCursor, Optional<DecodedRecord>> matcher,
+      PartitionScan.Matcher matcher,
       int limit) {
     int count = topic.partitions().size();
     int only = (int) query.number("partition", -1, 0, count - 1L);
@@ -191,6 +214,10 @@ final class RecordSearch {
     for (TopicPartition each : unfinished(partitions, positions)) {
       PartitionImage partition = topic.partition(each.partition());
       if (!starts.containsKey(each) || !ends.containsKey(each)) {
+        if (query.flag("export")) {
+          throw new HttpFailure(
+              503, "Nothing was exported: the leader of " + each + " doesn't respond.");
+        }
         continue; // without a leader, as the topic's page says
       }
       scans.add(

@@ -14,38 +14,53 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param text null if the bytes are no text
  * @param hex null if they are
- * @param size the full size, even if only the first bytes are shown
+ * @param size the full size
+ * @param cut whether only the first bytes are shown
  * @param decoded whether the text and its size are those of JSON that was decoded with a schema
  * @param schema that schema, or null
  */
 record ShownBytes(
-    String text, String hex, int size, boolean decoded, DecodedRecord.SchemaLink schema) {
+    String text,
+    String hex,
+    int size,
+    boolean cut,
+    boolean decoded,
+    DecodedRecord.SchemaLink schema) {
   static final int TEXT_MAX = 64 << 10;
-  static final int HEX_MAX = 4 << 10;
+
+  /** How many bytes are shown. A search holds several hundred records at a time. */
+  record Limits(int textBytes, int hexBytes) {
+    static final Limits PAGE = new Limits(TEXT_MAX, 4 << 10);
+    static final Limits EXPORT = new Limits(TEXT_MAX, TEXT_MAX);
+    static final Limits ONE_RECORD = new Limits(10 << 20, 10 << 20);
+  }
 
   /** Null for null, as in a tombstone. */
-  static ShownBytes of(DecodedRecord.Part part) {
+  static ShownBytes of(DecodedRecord.Part part, Limits limits) {
     ByteBuffer bytes = part.bytes();
     if (bytes == null) {
       return null;
     }
     int size = bytes.remaining();
-    String text = text(bytes.duplicate(), size > TEXT_MAX);
+    String text = text(bytes.duplicate(), limits.textBytes());
     if (text != null) {
-      return new ShownBytes(text, null, size, part.schema() != null, part.schema());
+      return new ShownBytes(
+          text, null, size, size > limits.textBytes(), part.schema() != null, part.schema());
     }
-    byte[] first = new byte[Math.min(size, HEX_MAX)];
+    byte[] first = new byte[Math.min(size, limits.hexBytes())];
     bytes.duplicate().get(first);
-    return new ShownBytes(null, HexFormat.of().formatHex(first), size, false, null);
+    return new ShownBytes(
+        null, HexFormat.of().formatHex(first), size, size > first.length, false, null);
   }
 
-  static ShownBytes of(byte[] bytes) {
-    return of(new DecodedRecord.Part(Utils.wrapNullable(bytes), null));
+  static ShownBytes of(byte[] bytes, Limits limits) {
+    return of(new DecodedRecord.Part(Utils.wrapNullable(bytes), null), limits);
   }
 
-  private static String text(ByteBuffer bytes, boolean isCut) {
+  private static String text(ByteBuffer bytes, int bytesMax) {
+    boolean isCut = bytes.remaining() > bytesMax;
     if (isCut) {
-      bytes.limit(bytes.position() + TEXT_MAX);
+      bytes.limit(bytes.position() + bytesMax);
     }
     CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
     CharBuffer decoded = CharBuffer.allocate(bytes.remaining());

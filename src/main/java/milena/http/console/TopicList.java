@@ -147,7 +147,7 @@ public record TopicList(DiskUse disks) {
     return topic;
   }
 
-  private static boolean isInternal(String topic) {
+  static boolean isInternal(String topic) {
     return Topic.isInternal(topic) || topic.equals(LogConfig.SCHEMAS_TOPIC);
   }
 }

@@ -9,19 +9,19 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.common.Problem;
-import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
 import milena.http.console.ClusterAccess;
 import milena.http.console.ReachableImage;
 import milena.http.console.TopicSchemas;
 import milena.kafka.api.ApiHandler;
+import milena.kafka.api.RequestContext;
 import milena.kafka.api.permission.Access;
 import milena.kafka.api.wiring.ApiTable;
 import milena.metadata.ClusterImage;
 import milena.node.actors.NodeCore;
-import milena.streams.core.Chunk;
 import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -71,9 +71,7 @@ record ConsoleAccess(
   @Override
   public Set<String> allowed(AclOperation operation, ResourceType type, Collection<String> names) {
     return authorizer
-        .map(
-            each ->
-                new Access(each, connection.context(ApiKeys.METADATA, (short) 0, connection.id())))
+        .map(each -> new Access(each, user()))
         .map(access -> access.visible(operation, type, names))
         .orElseGet(() -> new LinkedHashSet<>(names));
   }
@@ -101,10 +99,12 @@ record ConsoleAccess(
   }
 
   @Override
-  public CompletionStage<Chunk> read(
-      int leader, TopicIdPartition partition, long offset, int maxBytes) {
-    return link.read(leader, new ReadRequest(partition, offset, maxBytes, 0, false))
-        .thenApply(
-            response -> new Chunk(response.error(), response.highWatermark(), response.records()));
+  public RequestContext user() {
+    return connection.context(ApiKeys.METADATA, (short) 0, connection.id());
+  }
+
+  @Override
+  public CompletionStage<ReadResponse> read(int leader, ReadRequest request) {
+    return link.read(leader, request);
   }
 }

@@ -92,9 +92,13 @@ record RegistryReads(SchemaRegistry registry) {
             found -> json(entity(registry.image(), found, request)), registry.executor());
   }
 
-  CompletionStage<HttpReply> compatibility(RegistryRequest request) {
+  CompletionStage<List<String>> whyIncompatible(RegistryRequest request) {
     return withSchema(
-            request, (subject, body) -> registry.whyIncompatible(subject, request.version(), body))
+        request, (subject, body) -> registry.whyIncompatible(subject, request.version(), body));
+  }
+
+  CompletionStage<HttpReply> compatibility(RegistryRequest request) {
+    return whyIncompatible(request)
         .thenApply(
             reasons -> {
               ObjectNode result =

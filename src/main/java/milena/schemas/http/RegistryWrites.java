@@ -31,19 +31,23 @@ record RegistryWrites(SchemaRegistry registry) {
   private record Authorized(SchemaChange change, Function<JsonNode, String> description) {}
 
   CompletionStage<HttpReply> register(RegistryRequest request) {
-    return commit(
-            request,
-            image -> {
-              String subject = subject(image, request, AclOperation.WRITE);
-              return new Authorized(
-                  SchemaChange.register(
-                      subject, request.schemaBody(image, subject), request.flag("normalize")),
-                  added ->
-                      "registered the schema %s as version %s of the subject %s"
-                          .formatted(added.get("id"), added.get("version"), subject));
-            })
+    return addVersion(request)
         .thenCompose(added -> inRequestedFormat(added, request))
         .thenApply(RegistryResponses::json);
+  }
+
+  CompletionStage<JsonNode> addVersion(RegistryRequest request) {
+    return commit(
+        request,
+        image -> {
+          String subject = subject(image, request, AclOperation.WRITE);
+          return new Authorized(
+              SchemaChange.register(
+                  subject, request.schemaBody(image, subject), request.flag("normalize")),
+              added ->
+                  "registered the schema %s as version %s of the subject %s"
+                      .formatted(added.get("id"), added.get("version"), subject));
+        });
   }
 
   private CompletionStage<JsonNode> inRequestedFormat(JsonNode added, RegistryRequest request) {

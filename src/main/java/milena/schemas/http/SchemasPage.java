@@ -11,6 +11,7 @@ import milena.http.console.ClusterAccess;
 import milena.http.console.HttpFailure;
 import milena.http.console.Query;
 import milena.http.console.TopicList;
+import milena.schemas.core.SchemaReference;
 import milena.schemas.core.SchemaVersion;
 import milena.schemas.core.Visibility;
 import milena.schemas.core.format.SchemaType;
@@ -25,11 +26,13 @@ import org.apache.kafka.common.config.ConfigResource;
 public record SchemasPage(List<String> subjects, Version shown) {
   private static final int LISTED_MAX = 100;
   private static final int LINES_MAX = 10_000;
+  private static final int TEXT_CHARS_MAX = 256 << 10;
 
   /**
    * @param versions the numbers of the subject's newest versions
    * @param base the version that {@code lines} are compared with; the same one if it is the first
    * @param lines as {@link SchemaDiff} returns them
+   * @param text to start a new version from; empty if it is too long
    */
   record Version(
       String subject,
@@ -40,7 +43,9 @@ public record SchemasPage(List<String> subjects, Version shown) {
       SchemaType type,
       int base,
       List<String> lines,
-      int omittedLines) {}
+      int omittedLines,
+      String text,
+      List<SchemaReference> references) {}
 
   public static SchemasPage of(ClusterAccess cluster, UserSchemas schemas, Query query) {
     String name = query.text("name", "");
@@ -95,17 +100,20 @@ public record SchemasPage(List<String> subjects, Version shown) {
     int previous = Objects.requireNonNullElse(versions.lowerKey(shown.version()), shown.version());
     SchemaVersion base = choose(versions, query, "base", previous);
     List<String> lines = SchemaDiff.between(base.definition(), shown.definition());
+    String text = shown.definition().text();
     int count = Math.min(lines.size(), LINES_MAX);
     return new Version(
         subject,
-        schemas.image().config(shown.subject(), true).path("compatibilityLevel").asText(),
+        schemas.compatibility(shown.subject()),
         versions.descendingKeySet().stream().limit(LISTED_MAX).toList(),
         shown.version(),
         shown.id(),
         shown.definition().type(),
         base.version(),
         lines.subList(0, count),
-        lines.size() - count);
+        lines.size() - count,
+        text.length() > TEXT_CHARS_MAX ? "" : text,
+        shown.definition().references());
   }
 
   private static SchemaVersion choose(

@@ -9,7 +9,7 @@ import milena.schemas.core.format.SchemaType;
 
 /** Lists the subjects that the user may read, with their latest versions. */
 public record SubjectsPage(PagedRows<Row> subjects) {
-  record Row(String name, SchemaType type, int version, int id) {}
+  record Row(String name, SchemaType type, int version, int id, String compatibility) {}
 
   private static final Map<String, Comparator<Row>> COLUMNS =
       Map.of(
@@ -32,7 +32,8 @@ public record SubjectsPage(PagedRows<Row> subjects) {
                         latest.subject(),
                         latest.definition().type(),
                         latest.version(),
-                        latest.id()))
+                        latest.id(),
+                        schemas.compatibility(latest.subject())))
             .toList();
     return new SubjectsPage(PagedRows.of(rows, query, COLUMNS, "name"));
   }

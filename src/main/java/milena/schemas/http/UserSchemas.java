@@ -17,6 +17,7 @@ import milena.http.console.InvalidRecords;
 import milena.http.console.TopicSchemas;
 import milena.metadata.TopicImage;
 import milena.record.RecordCursor;
+import milena.record.tools.RecordContent;
 import milena.schemas.api.ValidationFailures;
 import milena.schemas.api.ValidationFailuresQuery;
 import milena.schemas.core.Contexts;
@@ -25,11 +26,11 @@ import milena.schemas.core.SchemaVersion;
 import milena.schemas.core.SubjectAccess;
 import milena.schemas.core.Visibility;
 import milena.schemas.core.format.Framing;
-import milena.schemas.core.format.InvalidPayload;
 import milena.schemas.core.format.InvalidSchema;
 import milena.schemas.core.format.ParsedSchema;
 import milena.schemas.core.view.RecordDecoder;
 import milena.schemas.core.view.RecordEncoder;
+import milena.schemas.core.view.TopicEncoder;
 import milena.schemas.runtime.SchemaRegistry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -63,6 +64,10 @@ public final class UserSchemas implements TopicSchemas {
               : registry.freshImage().exceptionally(failure -> registry.image()).join();
     }
     return image;
+  }
+
+  String compatibility(String subject) {
+    return image().config(subject, true).path("compatibilityLevel").asText();
   }
 
   private boolean mayRead(String subject) {
@@ -121,15 +126,20 @@ public final class UserSchemas implements TopicSchemas {
   }
 
   @Override
-  public Optional<byte[]> fromJson(String topic, String json, boolean isKey) {
-    String subject = topic + (isKey ? "-key" : "-value");
+  public RecordContent encode(String topic, RecordContent record) {
+    String subject = topic + "-value";
+    RecordEncoder value =
+        latest(subject).orElseThrow(() -> HttpFailure.notFound("The subject " + subject));
+    return new TopicEncoder(value, latest(topic + "-key"), false).encode(record);
+  }
+
+  private Optional<RecordEncoder> latest(String subject) {
     try {
       return versions(subject).stream()
           .max(Comparator.comparing(SchemaVersion::version))
-          .map(latest -> new RecordEncoder(latest.id(), registry.parse(image(), latest)))
-          .map(encoder -> isKey ? encoder.fromJsonOrString(json) : encoder.fromJson(json));
-    } catch (InvalidPayload | InvalidSchema e) {
-      throw HttpFailure.invalid("The record does not match " + subject + ": " + e.getMessage());
+          .map(latest -> new RecordEncoder(latest.id(), registry.parse(image(), latest)));
+    } catch (InvalidSchema e) {
+      throw HttpFailure.invalid("The schema of " + subject + " can't be used. " + e.getMessage());
     }
   }
 

@@ -19,6 +19,7 @@ import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.TopicIdPartition;
 import milena.common.config.LogConfig;
+import milena.kafka.api.RequestContext;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -26,6 +27,8 @@ import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
 import milena.record.BatchBuilder;
 import milena.schemas.http.UserSchemas;
+import milena.streams.link.ReadRequest;
+import milena.streams.link.ReadResponse;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
@@ -38,6 +41,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.server.authorizer.Authorizer;
 
 /** Two brokers with topics and records in memory, which answer only ListOffsets. */
 final class FakeCluster implements ClusterAccess {
@@ -198,13 +202,24 @@ final class FakeCluster implements ClusterAccess {
 
   /** Answers with ten records at most, so that longer reads take several chunks. */
   @Override
-  public CompletionStage<Chunk> read(
-      int leader, TopicIdPartition partition, long offset, int maxBytes) {
+  public CompletionStage<ReadResponse> read(int leader, ReadRequest request) {
     reads++;
-    List<Stored> log = logs.getOrDefault(partition, List.of());
+    long offset = request.offset();
+    List<Stored> log = logs.getOrDefault(request.partition(), List.of());
     List<Stored> read = log.subList((int) offset, (int) Math.min(log.size(), offset + 10));
     ByteBuffer all = ByteBuffer.allocate(read.stream().mapToInt(e -> e.batch().remaining()).sum());
     read.forEach(each -> all.put(each.batch().duplicate()));
-    return CompletableFuture.completedFuture(new Chunk(Errors.NONE, log.size(), all.flip()));
+    return CompletableFuture.completedFuture(
+        new ReadResponse(Errors.NONE, log.size(), List.of(), all.flip()));
+  }
+
+  @Override
+  public RequestContext user() {
+    throw new AssertionError("This cluster has no schemas");
+  }
+
+  @Override
+  public Optional<Authorizer> authorizer() {
+    return Optional.empty();
   }
 }

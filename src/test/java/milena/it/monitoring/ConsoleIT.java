@@ -38,6 +38,8 @@ public class ConsoleIT extends JUnitSuite {
       "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%1$s\""
           + " password=\"%2$s\"%3$s;";
 
+  private static final String SEND = "[data-key='Send a record'] summary";
+
   private static MilenaNode node;
   private static Browser browser;
 
@@ -111,6 +113,7 @@ public class ConsoleIT extends JUnitSuite {
     logIn("admin", "secret");
     browser.awaitText("There is no topic yet.");
     browser.awaitText("its password for the console is wrong");
+    browser.screenshot("empty-cluster");
 
     String button =
         "JSON.stringify(document.querySelector('.panel summary').getBoundingClientRect())";
@@ -122,8 +125,9 @@ public class ConsoleIT extends JUnitSuite {
     browser.type("input[name=partitions]", "2");
     browser.click("form[data-do=create] button");
     browser.awaitText("This topic is empty.");
+    browser.screenshot("empty-topic");
 
-    browser.click(".panel summary");
+    browser.click(SEND);
     browser.type("form[data-do=send] input[name=key]", "first");
     browser.type("form[data-do=send] textarea", "<b id=bold>new</b>");
     browser.click("form[data-do=send] button");
@@ -141,14 +145,14 @@ public class ConsoleIT extends JUnitSuite {
       admin.alterConsumerGroupOffsets("billing", positions).all().get();
       browser.open(address("#group?name=billing"));
       browser.awaitText("The group has no members, and 1 record waits.");
-      browser.click(".panel summary");
-      browser.value("document.querySelector('select[name=to]').value = 'latest'");
-      browser.click("form[data-do=plan] button");
-      browser.awaitText("+1");
-      assertEquals(0, committed(admin));
       browser.open(address("#start"));
       browser.await("/Time lag\\s+\\d+ m?s billing/.test(document.body.innerText)");
       browser.open(address("#group?name=billing"));
+      browser.click(".panel summary");
+      browser.choose("select[name=to]", "latest");
+      browser.click("form[data-do=plan] button");
+      browser.awaitText("+1");
+      assertEquals(0, committed(admin));
       browser.click("[data-do=execute]");
       browser.awaitText("The group has read everything.");
       assertEquals(1, committed(admin));
@@ -172,7 +176,7 @@ public class ConsoleIT extends JUnitSuite {
 
     browser.open(address("#topic?name=orders"));
     browser.awaitText("Send a record");
-    browser.click(".panel summary");
+    browser.click(SEND);
     String json = "{\"numbers\":[" + "1,".repeat(100) + "12345678901234567890],\"a\":\"<b>\"}";
     browser.type("form[data-do=send] textarea", json);
     browser.click("form[data-do=send] button");

@@ -56,6 +56,7 @@ public class ConsoleSchemasIT extends JUnitSuite {
             .topic("orders", 1)
             .topic("salaries", 1)
             .topic("leaks", 1)
+            .topic("guarded", 1)
             .topic(
                 "checked",
                 1,
@@ -91,7 +92,7 @@ public class ConsoleSchemasIT extends JUnitSuite {
     browser.click("details.record:last-of-type summary");
     browser.awaitText("Decoded with schema 3, version 2 of orders-value");
 
-    browser.click(".panel summary");
+    browser.click("[data-key='Send a record'] summary");
     String second = ORDER.replace("12.50", "99.95");
     browser.type("form[data-do=send] textarea", second);
     browser.click("form[data-do=send] button");
@@ -106,6 +107,9 @@ public class ConsoleSchemasIT extends JUnitSuite {
 
     assertEquals(
         List.of("2"), api("topic/records?name=orders&text=99.95").findValuesAsText("offset"));
+    assertEquals(
+        List.of("2"),
+        api("topic/records?name=orders&where=price=99.95").findValuesAsText("offset"));
     assertEquals(
         List.of("0"), api("topic/records?name=orders&key=first").findValuesAsText("offset"));
   }
@@ -158,6 +162,27 @@ public class ConsoleSchemasIT extends JUnitSuite {
     browser.awaitText("compatibility BACKWARD");
 
     assertFalse(api("topics").findValuesAsText("name").contains("_schemas"));
+  }
+
+  @Test
+  public void changesNeedTheAclsOfKafkaAndTheRegistry() throws Exception {
+    milena("x", "produce guarded").succeeded();
+    milena("", "acls allow ANONYMOUS read --topic guarded").succeeded();
+    open("guarded");
+    String schema = "{schema: '\"string\"'}";
+    Await.until(
+        "the ACL applies", () -> status("topic/records?name=guarded", "{value: 'x'}") == 403);
+    assertEquals(403, status("topic/empty?name=guarded", "{confirm: 'guarded'}"));
+    assertEquals(403, status("topic/delete?name=guarded", "{confirm: 'guarded'}"));
+    assertEquals(403, status("subject/register?subject=guarded-value", schema));
+    assertEquals(403, status("subject/config?subject=guarded-value", "{compatibility: 'NONE'}"));
+    assertFalse(api("topic/records?name=guarded").path("records").isEmpty());
+  }
+
+  private static int status(String path, String body) throws Exception {
+    String post =
+        "fetch('api/%s', {method: 'POST', body: JSON.stringify(%s)}).then((r) => r.status)";
+    return browser.value(post.formatted(path, body)).asInt();
   }
 
   private static String url(String page) {

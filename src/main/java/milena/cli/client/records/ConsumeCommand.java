@@ -1,21 +1,18 @@
 package milena.cli.client.records;
 
-import java.io.BufferedOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
@@ -27,6 +24,9 @@ import milena.cli.client.StartingPoint;
 import milena.cli.client.Terminal;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
+import milena.common.Amounts;
+import milena.record.tools.RecordFilter;
+import milena.record.tools.UnusableInput;
 import milena.schemas.cli.OutputDecoder;
 import milena.schemas.cli.RegistryOption;
 import org.apache.kafka.clients.admin.Admin;
@@ -57,6 +57,7 @@ import picocli.CommandLine.Parameters;
       "  milena consume orders --follow --from end --format full",
       "  milena consume orders --from 15m --format '%%p@%%o %%k = %%v'",
       "  milena consume orders --partition 2 --from -5",
+      "  milena consume orders --from 2h --until 1h --where customer.city=Oslo",
       "  milena consume orders --group billing --follow"
     })
 public final class ConsumeCommand extends ClientCommand {
@@ -65,17 +66,45 @@ public final class ConsumeCommand extends ClientCommand {
   /** A group waits this long for a member that died; Kafka's clients set a session of 45 s. */
   private static final int JOIN_WITHIN_S = 60;
 
-  @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topics to read.")
-  private List<String> topics;
+  @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Topics to read.")
+  private List<String> listedTopics = List.of();
+
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic, as in Kafka's tool.")
+  private List<String> namedTopics = List.of();
 
   @Option(
-      names = "--from",
+      names = {"--from", "--offset"},
       paramLabel = "PLACE",
       description = {
         "Where to start (default: beginning; with --follow: end; with --group: committed offset).",
         "One of: " + StartingPoint.SYNTAX + "."
       })
   private String from;
+
+  @Option(
+      names = "--from-beginning",
+      description = "Start at the first record, unless --group has committed an offset.")
+  private boolean fromBeginning;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME|OFFSET",
+      description =
+          "Stop each partition before this offset, or before its first record from this time on. Written as in --from.")
+  private String until;
+
+  @Option(
+      names = {"-k", "--key"},
+      paramLabel = "KEY",
+      description = "Print only records with this key.")
+  private String key;
+
+  @Option(
+      names = "--where",
+      paramLabel = "FIELD=VALUE",
+      description =
+          "Print only records whose JSON or decoded value has this field, such as items.0.name=tea. Repeatable; all must match.")
+  private List<String> fields = List.of();
 
   @Option(
       names = {"-p", "--partition"},
@@ -85,9 +114,9 @@ public final class ConsumeCommand extends ClientCommand {
   private Set<Integer> partitions = Set.of();
 
   @Option(
-      names = {"-n", "--max"},
+      names = {"-n", "--max", "--max-messages"},
       paramLabel = "COUNT",
-      description = "Stop after this many records.")
+      description = "Stop after printing this many records.")
   private long max = Long.MAX_VALUE;
 
   @Option(
@@ -108,9 +137,21 @@ public final class ConsumeCommand extends ClientCommand {
   private String format;
 
   @Option(
+      names = {"--property", "--formatter-property"},
+      paramLabel = "NAME=VALUE",
+      description = "Instead of --format, as in Kafka's tool: " + KafkaProperties.OF_CONSUMER + ".")
+  private Map<String, String> properties = new LinkedHashMap<>();
+
+  @Option(
       names = "--committed",
       description = "Omit records of open and aborted transactions (read_committed).")
   private boolean committed;
+
+  @Option(
+      names = "--isolation-level",
+      paramLabel = "LEVEL",
+      description = "read_committed or read_uncommitted, as in Kafka's tool.")
+  private String isolationLevel;
 
   @Option(names = "--raw", description = "Don't decode keys and values with their schemas.")
   private boolean raw;
@@ -125,35 +166,85 @@ public final class ConsumeCommand extends ClientCommand {
   /** Whether the group has assigned partitions to this member, possibly none. */
   private boolean hasJoined;
 
-  /** Flushed once per poll, where System.out would flush every line. */
-  private final PrintStream lines =
-      new PrintStream(
-          new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 16),
-          false,
-          StandardCharsets.UTF_8);
+  private final StandardOutput lines = new StandardOutput();
 
   @Override
   protected void run() {
-    Numbers.requirePositive(max, "--max");
-    if (raw && decode) {
-      throw new UsageError("Give either --raw or --decode.");
-    }
-    String name = format == null ? (json ? "json" : "value") : format;
-    boolean isExact = raw || name.equals("json") && !decode;
-    try (OutputDecoder decoder = new OutputDecoder(registry, cluster, this::printError)) {
-      consume(
-          RecordFormat.parse(
-              name, Terminal.isPresent(), isExact ? RecordFormat.Decoder.NONE : decoder::toJson));
+    checkOptions();
+    ReadingEnd end = new ReadingEnd(until == null ? null : position(until), follow);
+    try (OutputDecoder schemas = new OutputDecoder(registry, cluster, this::printError)) {
+      RecordFormat.Decoder decoder = raw ? RecordFormat.Decoder.NONE : schemas::toJson;
+      RecordFilter filter = filter();
+      consume(shape(decoder), record -> filter.accepts(new ConsumedRecord(record, decoder)), end);
     }
   }
 
-  private void consume(RecordFormat shape) {
+  private void checkOptions() {
+    Numbers.requirePositive(max, "--max");
+    if (topics().isEmpty()) {
+      throw new UsageError("Name a topic: milena consume TOPIC.");
+    }
+    rejectBoth(raw && decode, "--raw or --decode");
+    rejectBoth(fromBeginning && from != null, "--from or --from-beginning");
+    rejectBoth(committed && isolationLevel != null, "--committed or --isolation-level");
+    rejectBoth(!properties.isEmpty() && (format != null || json), "a format or --property");
+    if (group != null && (from != null || until != null || !partitions.isEmpty())) {
+      throw new UsageError(
+          "With --group, the group decides where to read: leave out --from, --until and --partition, or use 'milena groups reset-offsets'.");
+    }
+    if (group != null && (key != null || !fields.isEmpty())) {
+      throw new UsageError(
+          "With --group, the records that --key and --where omit would be committed unread. Leave out --group.");
+    }
+  }
+
+  private static void rejectBoth(boolean areGiven, String options) {
+    if (areGiven) {
+      throw new UsageError("Give either " + options + ".");
+    }
+  }
+
+  private List<String> topics() {
+    return Stream.concat(listedTopics.stream(), namedTopics.stream()).distinct().toList();
+  }
+
+  private static StartingPoint position(String text) {
+    return StartingPoint.parse(text, System.currentTimeMillis(), ZoneId.systemDefault());
+  }
+
+  private RecordFilter filter() {
+    try {
+      return new RecordFilter(key, fields, "");
+    } catch (UnusableInput e) {
+      throw new UsageError(e.getMessage());
+    }
+  }
+
+  private RecordFormat shape(RecordFormat.Decoder decoder) {
+    if (!properties.isEmpty()) {
+      String template = new KafkaProperties(properties).template();
+      return RecordFormat.template(template, "null", Terminal.isPresent(), decoder);
+    }
+    String name = format == null ? (json ? "json" : "value") : format;
+    boolean isExact = name.equals("json") && !decode;
+    return RecordFormat.parse(
+        name, Terminal.isPresent(), isExact ? RecordFormat.Decoder.NONE : decoder);
+  }
+
+  private boolean startsAtEnd() {
+    return follow && from == null && !fromBeginning;
+  }
+
+  private void consume(
+      RecordFormat shape, Predicate<ConsumerRecord<byte[], byte[]>> wanted, ReadingEnd end) {
     Properties config = cluster.properties();
 
     // A misspelt topic name must fail, not create a topic.
     config.put("allow.auto.create.topics", "false");
-    config.put("isolation.level", committed ? "read_committed" : "read_uncommitted");
-    config.put("auto.offset.reset", follow && from == null ? "latest" : "earliest");
+    if (committed || isolationLevel != null) {
+      config.put("isolation.level", committed ? "read_committed" : isolationLevel);
+    }
+    config.put("auto.offset.reset", startsAtEnd() ? "latest" : "earliest");
     if (group != null) {
       config.put("group.id", group);
     }
@@ -167,12 +258,12 @@ public final class ConsumeCommand extends ClientCommand {
         } else {
           join(consumer);
         }
-        read(consumer, shape);
+        read(consumer, shape, wanted, end);
       } catch (WakeupException e) {
-        // Ctrl-C: the finally block commits the printed records.
+        // Ctrl-C: the records of each earlier poll are printed and committed.
       } finally {
-        lines.flush();
         removeHook(onInterrupt);
+        lines.flush();
       }
     } finally {
       done.countDown();
@@ -180,19 +271,14 @@ public final class ConsumeCommand extends ClientCommand {
   }
 
   private void join(KafkaConsumer<byte[], byte[]> consumer) {
-    if (from != null || !partitions.isEmpty()) {
-      throw new UsageError(
-          "With --group, the group decides where to read: leave out --from and --partition, or use"
-              + " 'milena groups reset-offsets'.");
-    }
     // Fail early: the group would wait for a misspelt topic or missing brokers.
-    topics.forEach(topic -> OffsetQueries.partitionsOf(consumer, topic));
+    topics().forEach(topic -> OffsetQueries.partitionsOf(consumer, topic));
     // Reading may go on for days, so the admin client is closed before it.
     try (Admin admin = cluster.admin()) {
       BrokerChecks.requireGroups(admin);
     }
     consumer.subscribe(
-        topics,
+        topics(),
         new ConsumerRebalanceListener() {
           @Override
           public void onPartitionsAssigned(Collection<TopicPartition> given) {
@@ -224,7 +310,7 @@ public final class ConsumeCommand extends ClientCommand {
 
   private void assign(KafkaConsumer<byte[], byte[]> consumer) {
     List<TopicPartition> mine = new ArrayList<>();
-    for (String topic : topics) {
+    for (String topic : topics()) {
       List<TopicPartition> all = OffsetQueries.partitionsOf(consumer, topic);
       partitions.forEach(index -> Topics.requirePartition(topic, index, all.size()));
       all.stream()
@@ -232,33 +318,54 @@ public final class ConsumeCommand extends ClientCommand {
           .forEach(mine::add);
     }
     consumer.assign(mine);
-    String place = from == null ? (follow ? "end" : "beginning") : from;
-    StartingPoint point =
-        StartingPoint.parse(place, System.currentTimeMillis(), ZoneId.systemDefault());
+    StartingPoint point = position(from != null ? from : startsAtEnd() ? "end" : "beginning");
     try (Admin admin = cluster.admin()) {
-      OffsetQueries.resolve(admin, point, OffsetQueries.ranges(admin, mine))
-          .forEach(consumer::seek);
+      Map<TopicPartition, Long> starts =
+          OffsetQueries.resolve(admin, point, OffsetQueries.ranges(admin, mine));
+      starts.forEach(consumer::seek);
+      if (point instanceof StartingPoint.Offset wanted) {
+        warnIfMoved(wanted.offset(), starts);
+      }
     }
   }
 
-  private void read(KafkaConsumer<byte[], byte[]> consumer, RecordFormat shape) {
-    Map<TopicPartition, Long> ends = new HashMap<>();
+  private void warnIfMoved(long offset, Map<TopicPartition, Long> starts) {
+    List<String> moved =
+        starts.entrySet().stream()
+            .filter(start -> start.getValue() != offset)
+            .map(start -> start.getKey() + " at " + start.getValue())
+            .sorted()
+            .toList();
+    if (!moved.isEmpty()) {
+      printError(
+          "Offset %d is outside the log. Starting %s.".formatted(offset, Amounts.firstOf(moved)));
+    }
+  }
+
+  private void read(
+      KafkaConsumer<byte[], byte[]> consumer,
+      RecordFormat shape,
+      Predicate<ConsumerRecord<byte[], byte[]>> wanted,
+      ReadingEnd end) {
     Progress progress = new Progress(err());
     long startNs = System.nanoTime();
-    while (progress.count() < max) {
+    do {
       ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
-      for (ConsumerRecord<byte[], byte[]> record : polled) {
-        TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-        if (progress.count() >= max) {
-          // Seeks back to the first record that was not printed, so that the commit excludes it.
-          consumer.seek(partition, Math.min(consumer.position(partition), record.offset()));
-          continue;
+      for (TopicPartition partition : polled.partitions()) {
+        for (ConsumerRecord<byte[], byte[]> record : polled.records(partition)) {
+          if (progress.count() >= max || end.excludes(record)) {
+            // Seeks back to the first record that was not printed, so that the commit excludes it.
+            consumer.seek(partition, record.offset());
+            consumer.pause(List.of(partition));
+            break;
+          }
+          if (wanted.test(record)) {
+            lines.println(shape.line(record));
+            progress.step();
+          }
         }
-        lines.println(shape.line(record));
-        progress.step();
       }
-      if (lines.checkError()) {
-        // The program that reads the output has ended (head, less).
+      if (!lines.flush()) {
         break;
       }
       if (group != null && !polled.isEmpty()) {
@@ -267,24 +374,8 @@ public final class ConsumeCommand extends ClientCommand {
       if (group != null && progress.count() == 0) {
         requirePartitions(consumer, startNs);
       }
-      if (!follow && isAtEnd(consumer, ends)) {
-        break;
-      }
-    }
+    } while (progress.count() < max && !end.isReachedBy(consumer, System.currentTimeMillis()));
     progress.end();
-  }
-
-  /** Whether every partition was read up to the end offset that it had at the start. */
-  private static boolean isAtEnd(
-      KafkaConsumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
-    Collection<TopicPartition> assigned = consumer.assignment();
-    if (assigned.isEmpty()) {
-      return false;
-    }
-    if (!ends.keySet().containsAll(assigned)) {
-      ends.putAll(consumer.endOffsets(assigned));
-    }
-    return assigned.stream().allMatch(p -> consumer.position(p) >= ends.get(p));
   }
 
   /**

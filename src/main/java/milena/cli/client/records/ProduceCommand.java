@@ -11,11 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Properties;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
@@ -23,11 +21,16 @@ import milena.cli.client.Progress;
 import milena.cli.client.ResultTable;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
+import milena.common.ClientText;
 import milena.common.TextInput;
+import milena.record.tools.RecordContent;
+import milena.record.tools.UnusableInput;
 import milena.schemas.cli.InputEncoder;
 import milena.schemas.cli.RegistryOption;
+import milena.schemas.core.view.TopicEncoder;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import picocli.CommandLine.Command;
@@ -48,6 +51,7 @@ import picocli.CommandLine.Parameters;
       "  milena produce greetings hello 'how are you'",
       "  milena produce orders --key-separator : < orders.txt",
       "  milena produce orders --key 17 --header source=cli '{\"state\":\"paid\"}'",
+      "  milena produce orders --tombstone 17",
       "  milena produce orders --encode < orders.jsonl",
       "  milena consume orders --format json | milena produce copy --format json"
     })
@@ -58,11 +62,27 @@ public final class ProduceCommand extends ClientCommand {
     json
   }
 
-  @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to write to.")
-  private String topic;
+  /** A line is copied several times on its way to the producer's buffer. */
+  private static final int LINE_BYTES_MAX =
+      (int) Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+
+  private static final int ERROR_CHARS_MAX = 1000;
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "TOPIC",
+      description = "The topic to write to.")
+  private String firstArgument;
 
   @Parameters(index = "1..*", paramLabel = "VALUE", description = "Values, one record each.")
-  private List<String> values = List.of();
+  private List<String> otherArguments = List.of();
+
+  @Option(
+      names = "--topic",
+      paramLabel = "TOPIC",
+      description = "The topic, as in Kafka's tool. All arguments are then values.")
+  private String namedTopic;
 
   @Option(
       names = {"-f", "--file"},
@@ -83,10 +103,28 @@ public final class ProduceCommand extends ClientCommand {
   private String separator;
 
   @Option(
+      names = "--tombstone",
+      paramLabel = "KEY",
+      description = "Write a record with this key and a null value, and read no input. Repeatable.")
+  private List<String> tombstones = List.of();
+
+  @Option(
+      names = "--null-marker",
+      paramLabel = "TEXT",
+      description = "Write null for a key or value in the input that equals this text.")
+  private String nullMarker;
+
+  @Option(
+      names = {"--property", "--reader-property"},
+      paramLabel = "NAME=VALUE",
+      description = "As in Kafka's tool: " + KafkaProperties.OF_PRODUCER + ".")
+  private Map<String, String> properties = new LinkedHashMap<>();
+
+  @Option(
       names = {"-H", "--header"},
       paramLabel = "NAME=VALUE",
       description = "A header of each record. Repeatable.")
-  private Map<String, String> headers = new LinkedHashMap<>();
+  private List<String> headers = List.of();
 
   @Option(
       names = {"-p", "--partition"},
@@ -109,65 +147,47 @@ public final class ProduceCommand extends ClientCommand {
   @Mixin private RegistryOption registry;
 
   @Option(
-      names = "--acks",
+      names = {"--acks", "--request-required-acks"},
       paramLabel = "0|1|all",
-      defaultValue = "all",
-      description = "The producer's acks setting (default ${DEFAULT-VALUE}).")
+      description = "The producer's acks setting (default: that of --client-config, else all).")
   private String acks;
 
   @Option(
-      names = "--compression",
+      names = {"--compression", "--compression-codec"},
       paramLabel = "TYPE",
       description = "none, gzip, snappy, lz4, zstd.")
   private String compression;
 
-  /** The offsets written to each partition; they are -1 with acks=0. */
-  private final Map<Integer, LongSummaryStatistics> written = new TreeMap<>();
+  private String topic;
+  private InputRecord input;
+  private RecordSender sender;
+  private Progress progress;
 
-  private final AtomicReference<Exception> failure = new AtomicReference<>();
+  /** Runs before the first record is sent, so that no input creates no topic. */
+  private Runnable topicCheck;
 
   @Override
   protected void run() throws Exception {
-    Properties config = cluster.properties();
-
-    config.putIfAbsent("linger.ms", "5");
-    config.putIfAbsent("batch.size", "131072");
-    config.putIfAbsent(
-        "delivery.timeout.ms", Integer.toString(cluster.timeoutSeconds() * 1000 + 5));
-    config.put("max.block.ms", Integer.toString(cluster.timeoutSeconds() * 1000));
-
-    if (compression != null) {
-      config.put("compression.type", compression);
+    List<String> values = new ArrayList<>(otherArguments);
+    topic = namedTopic == null ? firstArgument : namedTopic;
+    if (namedTopic != null && firstArgument != null) {
+      values.add(0, firstArgument);
     }
-    if (format == LineFormat.json && (key != null || separator != null)) {
-      throw new UsageError("With --format json each line has its own key: leave out --key[...].");
-    }
-    if (key != null && separator != null) {
-      throw new UsageError("Each line has its own key with --key-separator: leave out --key.");
-    }
-    InputRecord input = input();
-    Progress progress = new Progress(err());
-    try (KafkaProducer<byte[], byte[]> producer = ClusterOptions.producer(config, acks)) {
-      if (partition != null) {
-        // Fail early: the producer would wait its whole timeout for a missing partition.
-        Topics.requirePartition(topic, partition, producer.partitionsFor(topic).size());
-      }
-      for (String value : values) {
-        send(producer, input, value.getBytes(StandardCharsets.UTF_8), progress);
-      }
-      for (Path file : files) {
-        try (InputStream in = Files.newInputStream(file)) {
-          sendLines(producer, input, file.toString(), in, progress);
-        } catch (IOException e) {
-          throw new CommandFailure("The file " + file + " can't be read", e);
-        }
-      }
-      if (values.isEmpty() && files.isEmpty()) {
-        sendLines(producer, input, "standard input", System.in, progress);
-      }
-      producer.flush();
-      throwFailure();
-      if (written.isEmpty() && !json) {
+    applyProperties();
+    checkOptions(!values.isEmpty() || !files.isEmpty());
+    input = input();
+    progress = new Progress(err());
+    Properties config = config();
+    boolean isNew = !exists();
+    KafkaProducer<byte[], byte[]> producer =
+        ClusterOptions.producer(
+            config, acks != null ? acks : config.getProperty("acks", "all").strip());
+    sender = new RecordSender(producer, topic, partition);
+    topicCheck = () -> checkTopic(producer, isNew);
+    try (producer) {
+      sendAll(tombstones.isEmpty() ? values : tombstones);
+      sender.flush();
+      if (progress.count() == 0 && !json) {
         err().println("No input, nothing written.");
         err().flush();
       }
@@ -175,32 +195,128 @@ public final class ProduceCommand extends ClientCommand {
       // The lines before the faulty one are written: report them, so that nobody writes them
       // twice.
       progress.end();
-      report();
+      report(sender.written());
+    }
+  }
+
+  private void applyProperties() {
+    if (!properties.isEmpty()) {
+      if (separator != null || nullMarker != null) {
+        throw new UsageError("Give either --property, or --key-separator and --null-marker.");
+      }
+      separator = new KafkaProperties(properties).keySeparator();
+      nullMarker = properties.get("null.marker");
+    }
+    separator = RecordFormat.unescaped(separator);
+  }
+
+  private void checkOptions(boolean hasInput) {
+    boolean describesLines = key != null || separator != null || nullMarker != null;
+    if (topic == null) {
+      throw new UsageError("Name a topic: milena produce TOPIC.");
+    }
+    if (format == LineFormat.json && describesLines) {
+      throw new UsageError(
+          "With --format json each line has its own key and nulls: leave out --key, --key-separator and --null-marker.");
+    }
+    if (key != null && separator != null) {
+      throw new UsageError("Each line has its own key with --key-separator: leave out --key.");
+    }
+    if ("".equals(separator)) {
+      throw new UsageError("The key separator must not be empty.");
+    }
+    if (!tombstones.isEmpty() && (hasInput || describesLines || format == LineFormat.json)) {
+      throw new UsageError(
+          "--tombstone takes no other input. To mix values and tombstones, use --key-separator and --null-marker.");
+    }
+  }
+
+  private Properties config() {
+    Properties config = cluster.properties();
+    config.putIfAbsent("linger.ms", "5");
+    config.putIfAbsent("batch.size", "131072");
+    config.putIfAbsent(
+        "delivery.timeout.ms", Integer.toString(cluster.timeoutSeconds() * 1000 + 5));
+    config.put("max.block.ms", Integer.toString(cluster.timeoutSeconds() * 1000));
+    // The topic's max.message.bytes decides how large a record may be, not the client's default.
+    int requestBytes = LINE_BYTES_MAX + (1 << 20);
+    config.putIfAbsent("max.request.size", Integer.toString(requestBytes));
+    config.putIfAbsent("buffer.memory", Integer.toString(Math.max(32 << 20, requestBytes)));
+    if (compression != null) {
+      config.put("compression.type", compression);
+    }
+    return config;
+  }
+
+  /** Input may go on for days, so the admin client is closed before it. */
+  private boolean exists() {
+    try (Admin admin = cluster.admin()) {
+      return !Topics.existing(admin, List.of(topic)).isEmpty();
+    }
+  }
+
+  /** The producer's first request makes the brokers create a missing topic, if they may. */
+  private void checkTopic(KafkaProducer<byte[], byte[]> producer, boolean isNew) {
+    int partitions;
+    try {
+      partitions = producer.partitionsFor(topic).size();
+    } catch (TimeoutException e) {
+      throw isNew
+          ? new CommandFailure(
+              "There is no topic %s. Create it with 'milena topics create %1$s'.".formatted(topic))
+          : e;
+    }
+    if (isNew) {
+      printError("Topic " + topic + " didn't exist, and was created with the default settings.");
+    }
+    if (partition != null) {
+      // Fail early: the producer would wait its whole timeout for a missing partition.
+      Topics.requirePartition(topic, partition, partitions);
     }
   }
 
   private InputRecord input() {
-    List<Header> all = new ArrayList<>();
-    headers.forEach(
-        (name, value) -> all.add(new RecordHeader(name, value.getBytes(StandardCharsets.UTF_8))));
-    InputRecord input =
-        format == LineFormat.json
-            ? InputRecord.json(topic, partition, all)
-            : InputRecord.lines(topic, partition, key, RecordFormat.unescaped(separator), all);
+    List<Header> all = headers.stream().map(ProduceCommand::header).toList();
+    InputRecord plain =
+        !tombstones.isEmpty()
+            ? InputRecord.tombstones(all)
+            : format == LineFormat.json
+                ? InputRecord.json(all)
+                : InputRecord.lines(key, separator, nullMarker, all);
     if (!encode) {
-      return input;
+      return plain;
     }
-    InputEncoder encoder = new InputEncoder(registry, cluster, topic, format == LineFormat.json);
-    return line -> encoder.encode(input.of(line));
+    TopicEncoder encoder = InputEncoder.of(registry, cluster, topic, format == LineFormat.json);
+    return line -> encoder.encode(plain.of(line));
   }
 
-  private void sendLines(
-      KafkaProducer<byte[], byte[]> producer,
-      InputRecord input,
-      String name,
-      InputStream in,
-      Progress progress)
-      throws Exception {
+  private static Header header(String text) {
+    String[] parts = text.split("=", 2);
+    if (parts.length < 2) {
+      throw new UsageError("--header NAME=VALUE can't be '" + text + "'.");
+    }
+    return new RecordHeader(parts[0], parts[1].getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void sendAll(List<String> arguments) throws Exception {
+    for (int i = 0; i < arguments.size(); i++) {
+      String source = "Argument " + (i + 1);
+      send(arguments.get(i).getBytes(StandardCharsets.UTF_8), () -> source);
+    }
+    for (Path file : files) {
+      try (InputStream in = Files.newInputStream(file)) {
+        sendLines(file.toString(), in);
+      } catch (IOException e) {
+        throw new CommandFailure("The file " + file + " can't be read", e);
+      }
+    }
+    if (arguments.isEmpty() && files.isEmpty()) {
+      sendLines("standard input", System.in);
+    }
+  }
+
+  private void sendLines(String name, InputStream unlimited) throws Exception {
+    InputStream in = new LimitedLines(unlimited, LINE_BYTES_MAX);
     // A whole line as a value may be empty, or begin with any bytes. Other lines are text.
     boolean isText = format == LineFormat.json || separator != null || encode;
     // Latin-1 maps each byte to one character, so values are written exactly as read.
@@ -210,67 +326,63 @@ public final class ProduceCommand extends ClientCommand {
             ? TextInput.of(in, exact)
             : new TextInput(new BufferedReader(new InputStreamReader(in, exact), 1 << 16), exact);
     Charset charset = text.charset().equals(exact) ? exact : StandardCharsets.UTF_8;
-    BufferedReader reader = text.reader();
-    long number = 0;
-    for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-      long first = ++number;
-      if (encode && separator == null) {
-        List<String> lines = JsonLines.ofValue(line, reader);
-        number += lines.size() - 1;
-        line = String.join("\n", lines);
+    for (long next = 1; ; ) {
+      long number = next;
+      Supplier<String> source = () -> "Line " + number + " of " + name;
+      List<String> lines = readValue(text.reader(), source);
+      if (lines.isEmpty()) {
+        return;
       }
-      try {
-        if (!isText || !isEmpty(line)) {
-          send(producer, input, line.getBytes(charset), progress);
-        }
-      } catch (CommandFailure e) {
-        throw new CommandFailure("Line %d of %s: %s".formatted(first, name, e.getMessage()));
+      next += lines.size();
+      String value = lines.size() == 1 ? lines.get(0) : String.join("\n", lines);
+      if (!isText || !isEmpty(value)) {
+        send(value.getBytes(charset), source);
       }
+    }
+  }
+
+  /** Returns the lines of the next record, and none at the end of the input. */
+  private List<String> readValue(BufferedReader reader, Supplier<String> source)
+      throws IOException {
+    try {
+      String line = reader.readLine();
+      if (line == null) {
+        return List.of();
+      }
+      return encode && separator == null ? JsonLines.ofValue(line, reader) : List.of(line);
+    } catch (UnusableInput e) {
+      throw failureAt(source, e);
     }
   }
 
   /** The separator may be a tab or a space itself. */
   private boolean isEmpty(String line) {
-    return line.isBlank()
-        && (separator == null || !line.contains(RecordFormat.unescaped(separator)));
+    return line.isBlank() && (separator == null || !line.contains(separator));
   }
 
-  private void send(
-      KafkaProducer<byte[], byte[]> producer, InputRecord input, byte[] line, Progress progress)
-      throws Exception {
-    throwFailure();
-    producer.send(
-        input.of(line),
-        (metadata, problem) -> {
-          if (problem != null) {
-            failure.compareAndSet(null, problem);
-          } else {
-            count(metadata);
-          }
-        });
+  private void send(byte[] line, Supplier<String> source) throws Exception {
+    RecordContent record;
+    try {
+      record = input.of(line);
+    } catch (CommandFailure | UnusableInput e) {
+      throw failureAt(source, e);
+    }
+    if (progress.count() == 0) {
+      topicCheck.run();
+    }
+    sender.send(record, source);
     progress.step();
   }
 
-  /** Called on the producer's thread; the totals are read after the producer is closed. */
-  private void count(RecordMetadata metadata) {
-    written
-        .computeIfAbsent(metadata.partition(), any -> new LongSummaryStatistics())
-        .accept(metadata.offset());
+  private static CommandFailure failureAt(Supplier<String> source, RuntimeException cause) {
+    return new CommandFailure(
+        source.get() + ": " + ClientText.cut(cause.getMessage(), ERROR_CHARS_MAX));
   }
 
-  private void throwFailure() throws Exception {
-    if (failure.get() != null) {
-      throw failure.get();
-    }
-  }
-
-  private void report() {
-    ResultTable rows =
-        new ResultTable("topic", "partition", "records", "first_offset", "last_offset");
-    written.forEach((p, its) -> rows.add(topic, p, its.getCount(), its.getMin(), its.getMax()));
+  private void report(ResultTable rows) {
     if (json) {
       show(rows);
-    } else if (!written.isEmpty()) {
+    } else if (!rows.isEmpty()) {
       rows.print(err());
     }
   }

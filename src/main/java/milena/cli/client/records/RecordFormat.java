@@ -50,16 +50,15 @@ interface RecordFormat {
    * @throws UsageError when the text is not in {@link #SYNTAX}
    */
   static RecordFormat parse(String text, boolean forTerminal, Decoder decoder) {
-    UnaryOperator<String> shown = forTerminal ? ClientText::escaped : UnaryOperator.identity();
     return switch (text) {
-      case "value" -> record -> shown.apply(part('v', record, decoder));
-      case "full" -> template("%t-%p@%o  %T  %k  %v  %h", shown, decoder);
+      case "value" -> template("%v", "", forTerminal, decoder);
+      case "full" -> template("%t-%p@%o  %T  %k  %v  %h", "<null>", forTerminal, decoder);
       case "json" -> record -> Json.line(asMap(record, decoder));
       default -> {
         if (text.indexOf('%') < 0) {
           throw new UsageError("'" + text + "' is not a format. It can be " + spoken() + ".");
         }
-        yield template(text, shown, decoder);
+        yield template(text, "", forTerminal, decoder);
       }
     };
   }
@@ -68,8 +67,12 @@ interface RecordFormat {
     return SYNTAX.replace("%%", "%");
   }
 
-  private static RecordFormat template(
-      String template, UnaryOperator<String> shown, Decoder decoder) {
+  /**
+   * @param nullText printed for a null key, value or header value
+   */
+  static RecordFormat template(
+      String template, String nullText, boolean forTerminal, Decoder decoder) {
+    UnaryOperator<String> shown = forTerminal ? ClientText::escaped : UnaryOperator.identity();
     String plain = unescaped(template);
     for (int i = plain.indexOf('%'); i >= 0; i = plain.indexOf('%', i + 2)) {
       if (i + 1 == plain.length() || "tpoTkvh%".indexOf(plain.charAt(i + 1)) < 0) {
@@ -82,7 +85,9 @@ interface RecordFormat {
       for (int i = 0; i < plain.length(); i++) {
         char c = plain.charAt(i);
         line.append(
-            c == '%' ? shown.apply(part(plain.charAt(++i), record, decoder)) : String.valueOf(c));
+            c == '%'
+                ? shown.apply(part(plain.charAt(++i), record, nullText, decoder))
+                : String.valueOf(c));
       }
       return line.toString();
     };
@@ -93,28 +98,29 @@ interface RecordFormat {
     return text == null ? null : text.replace("\\t", "\t").replace("\\n", "\n");
   }
 
-  private static String part(char which, ConsumerRecord<byte[], byte[]> record, Decoder decoder) {
+  private static String part(
+      char which, ConsumerRecord<byte[], byte[]> record, String nullText, Decoder decoder) {
     return switch (which) {
       case 't' -> record.topic();
       case 'p' -> Integer.toString(record.partition());
       case 'o' -> Long.toString(record.offset());
       case 'T' -> Instant.ofEpochMilli(record.timestamp()).toString();
-      case 'k' -> decoder.toJson(record, true).orElseGet(() -> text(record.key()));
-      case 'v' -> decoder.toJson(record, false).orElseGet(() -> text(record.value()));
-      case 'h' -> headers(record.headers());
+      case 'k' -> decoder.toJson(record, true).orElseGet(() -> text(record.key(), nullText));
+      case 'v' -> decoder.toJson(record, false).orElseGet(() -> text(record.value(), nullText));
+      case 'h' -> headers(record.headers(), nullText);
       default -> "%";
     };
   }
 
-  private static String headers(Headers headers) {
+  private static String headers(Headers headers, String nullText) {
     StringJoiner all = new StringJoiner(",");
-    headers.forEach(h -> all.add(ClientText.escaped(h.key()) + "=" + text(h.value())));
+    headers.forEach(h -> all.add(ClientText.escaped(h.key()) + "=" + text(h.value(), nullText)));
     return all.toString();
   }
 
-  private static String text(byte[] bytes) {
+  private static String text(byte[] bytes, String nullText) {
     if (bytes == null) {
-      return "";
+      return nullText;
     }
     CharBuffer text = utf8(bytes);
     return text == null ? "base64:" + Base64.getEncoder().encodeToString(bytes) : text.toString();

@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import milena.cli.client.CommandFailure;
+import milena.record.tools.RecordContent;
+import milena.record.tools.UnusableInput;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
@@ -55,26 +56,24 @@ public class RecordFormatTest extends JUnitSuite {
   @Test
   public void jsonCanBeReadBack() {
     RecordFormat json = RecordFormat.parse("json");
-    InputRecord input = InputRecord.json("copy", null, List.of());
+    InputRecord input = InputRecord.json(List.of());
     for (byte[] value : new byte[][] {bytes("{\"a\":1}"), NO_TEXT, null}) {
       ConsumerRecord<byte[], byte[]> out = record(bytes("ü"), value);
-      ProducerRecord<byte[], byte[]> in = input.of(bytes(json.line(out)));
-      assertEquals("copy", in.topic());
-      assertNull(in.partition());
-      assertEquals((Long) 1000L, in.timestamp());
+      RecordContent in = input.of(bytes(json.line(out)));
+      assertEquals((Long) 1000L, in.timestampMs());
       assertArrayEquals(out.key(), in.key());
       assertArrayEquals(value, in.value());
-      assertEquals(out.headers(), in.headers());
+      assertEquals(List.of(out.headers().toArray()), in.headers());
     }
     Assert.assertThrows(CommandFailure.class, () -> input.of(bytes("no json")));
     Assert.assertThrows(CommandFailure.class, () -> input.of(bytes("[]")));
-    Assert.assertThrows(CommandFailure.class, () -> input.of(bytes("{\"value_base64\":\"!\"}")));
+    Assert.assertThrows(UnusableInput.class, () -> input.of(bytes("{\"value_base64\":\"!\"}")));
   }
 
   /** A line is written completely or refused. */
   @Test
   public void unusableJsonIsRejected() {
-    InputRecord input = InputRecord.json("t", null, List.of());
+    InputRecord input = InputRecord.json(List.of());
     for (String line :
         List.of(
             "{'order':17,'state':'paid'}",
@@ -83,32 +82,44 @@ public class RecordFormatTest extends JUnitSuite {
             "{'value':'a','headers':{'h':'x'}}",
             "{'value':'a','headers':[{'h':'x'}]}",
             "{'value':'a','headers':[{'value':'x'}]}",
-            "{'value':'a','value':'b'}",
-            "{'value':'a','value_base64':'Yg=='}",
-            "{'value':'a'} {'value':'b'}")) {
+            "{'value':'\\ud800'}",
+            "{'value':'a','value_base64':'Yg=='}")) {
+      Assert.assertThrows(
+          line, UnusableInput.class, () -> input.of(bytes(line.replace('\'', '"'))));
+    }
+    for (String line : List.of("{'value':'a','value':'b'}", "{'value':'a'} {'value':'b'}")) {
       Assert.assertThrows(
           line, CommandFailure.class, () -> input.of(bytes(line.replace('\'', '"'))));
     }
-    CommandFailure unknown =
+    UnusableInput unknown =
         Assert.assertThrows(
-            CommandFailure.class, () -> input.of(bytes("{\"order\":17,\"value\":1}")));
+            UnusableInput.class, () -> input.of(bytes("{\"order\":17,\"value\":1}")));
     Assert.assertTrue(unknown.getMessage(), unknown.getMessage().contains("no field order"));
     assertArrayEquals(
         bytes("{\"price\":1.10}"), input.of(bytes("{\"value\":{\"price\":1.10}}")).value());
     assertNull("deletes it", input.of(bytes("{\"key\":\"a\"}")).value());
-    assertNull(input.of(bytes("{\"value\":null,\"timestamp\":-1}")).timestamp());
+    assertNull(input.of(bytes("{\"value\":null,\"timestamp\":-1}")).timestampMs());
   }
 
   @Test
   public void separatorsSplitKeysFromValues() {
-    InputRecord plain = InputRecord.lines("t", 3, "all", null, List.of());
+    InputRecord plain = InputRecord.lines("all", null, null, List.of());
     assertArrayEquals(bytes("all"), plain.of(bytes("a:b")).key());
-    assertEquals((Integer) 3, plain.of(bytes("a:b")).partition());
-    InputRecord split = InputRecord.lines("t", null, null, ":", List.of());
+
+    InputRecord split = InputRecord.lines(null, ":", null, List.of());
     assertArrayEquals(bytes("a"), split.of(bytes("a:b:c")).key());
     assertArrayEquals(bytes("b:c"), split.of(bytes("a:b:c")).value());
-    Assert.assertThrows(CommandFailure.class, () -> split.of(bytes("ab")));
+    Assert.assertThrows(UnusableInput.class, () -> split.of(bytes("ab")));
     assertArrayEquals("as it is", NO_TEXT, plain.of(NO_TEXT).value());
+  }
+
+  @Test
+  public void theFullFormatTellsNullFromEmpty() {
+    RecordFormat full = RecordFormat.parse("full");
+    assertEquals(
+        "orders-2@17  1970-01-01T00:00:01Z  <null>    h=x", full.line(record(null, bytes(""))));
+    assertEquals(
+        "orders-2@17  1970-01-01T00:00:01Z    <null>  h=x", full.line(record(bytes(""), null)));
   }
 
   private static ConsumerRecord<byte[], byte[]> record(byte[] key, byte[] value) {

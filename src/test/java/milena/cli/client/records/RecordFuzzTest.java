@@ -3,6 +3,7 @@ package milena.cli.client.records;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import milena.cli.client.CommandFailure;
+import milena.record.tools.UnusableInput;
 import milena.testing.Fuzzer;
 import milena.testing.SeedRule;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -15,7 +16,7 @@ public class RecordFuzzTest extends JUnitSuite {
   @Rule public final SeedRule seeds = new SeedRule();
 
   private Fuzzer fuzzer() {
-    return new Fuzzer(seeds.random(), 4_000, CommandFailure.class);
+    return new Fuzzer(seeds.random(), 4_000, CommandFailure.class, UnusableInput.class);
   }
 
   private static byte[] bytes(String text) {
@@ -32,7 +33,7 @@ public class RecordFuzzTest extends JUnitSuite {
 
   @Test
   public void records() {
-    InputRecord json = InputRecord.json("t", null, List.of());
+    InputRecord json = InputRecord.json(List.of());
     String line =
         """
         {"partition":1,"timestamp":1700000000000,"key_base64":"aw==","value":"v",\

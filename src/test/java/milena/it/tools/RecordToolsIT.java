@@ -1,0 +1,147 @@
+package milena.it.tools;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
+import static org.junit.Assume.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import milena.it.fixture.StockTool;
+import milena.it.fixture.TestBroker;
+import milena.it.fixture.ToolProcess;
+import milena.testing.Slow;
+import milena.testkit.DisposableBroker;
+import org.junit.AfterClass;
+import org.junit.BeforeClass;
+import org.junit.Test;
+import org.junit.experimental.categories.Category;
+import org.scalatestplus.junit.JUnitSuite;
+
+/** The filters, limits and notices of {@code consume} and {@code produce}. */
+@Category(Slow.class)
+public class RecordToolsIT extends JUnitSuite {
+  private static DisposableBroker broker;
+
+  @BeforeClass
+  public static void start() {
+    DisposableBroker.Plan plan = DisposableBroker.with().schemas();
+    List.of("nulls", "typed", "small", "piped").forEach(name -> plan.topic(name, 1));
+    plan.topic("orders", 1, Map.of("retention.ms", "-1"));
+    broker = plan.topic("large", 1, Map.of("max.message.bytes", "10000000")).start();
+    String orders =
+        """
+        {"timestamp":1767225601000,"key":"a","value":{"n":0,"to":{"city":"Oslo"}}}
+        {"timestamp":1767225602000,"key":"b","value":{"n":1,"to":{"city":"Oslo"}}}
+        {"timestamp":1767225603000,"key":"a","value":{"n":2,"to":{"city":"Rome"}}}""";
+    run(orders, "produce orders --format json").succeeded();
+  }
+
+  @AfterClass
+  public static void stop() {
+    broker.close();
+  }
+
+  @Test
+  public void consumeFiltersAndStops() {
+    assertEquals(List.of("0", "2"), offsets("orders --key a"));
+    assertEquals(List.of("2"), offsets("orders --where to.city=Rome -n 1"));
+    assertEquals(List.of("0"), offsets("orders --where to.city=Oslo --key a"));
+    assertEquals(List.of("1"), offsets("orders --from 1 --until 2"));
+    assertEquals(List.of("0"), offsets("orders --until 2026-01-01T00:00:02Z"));
+    assertEquals(List.of("0", "1", "2"), offsets("orders --from-beginning --follow --until 3"));
+    assertEquals(List.of("0", "1", "2"), offsets("orders --from-beginning --follow --until 0s"));
+    assertErrors(0, "Starting orders-0 at 3", run("", "consume orders --from 1767225602000"));
+    for (String wrong :
+        List.of("--until -1", "--where city", "--key a -g g", "--from 1 --from-beginning")) {
+      assertEquals(wrong, 2, run("", "consume orders " + wrong).exitCode());
+    }
+  }
+
+  @Test
+  public void filtersSeeDecodedRecordsInEveryFormat() {
+    register("typed-key", "\"string\"");
+    register("typed-value", "{'type':'record','name':'R','fields':[{'name':'n','type':'int'}]}");
+    run("a:{\"n\":1}\nb:{\"n\":2}", "produce typed --encode --key-separator :").succeeded();
+    run("", "produce typed --encode --tombstone a").succeeded();
+    assertEquals(List.of("0", "2"), offsets("typed --key a"));
+    assertEquals(1, run("", "consume typed --where n=2 --format json").lines().size());
+  }
+
+  @Test
+  public void nullsAreWrittenAndShownAlsoWithKafkasOptions() {
+    run("", "produce nulls --tombstone a -H h=1 -H h=2").succeeded();
+    run("b:-\n-:\n", "produce nulls --key-separator : --null-marker -").succeeded();
+    run("c\t-\n", "produce --topic nulls --property parse.key=true --property null.marker=-")
+        .succeeded();
+    assertEquals(
+        List.of("a\tnull", "b\tnull", "null\t", "c\tnull"),
+        run("", "consume --topic nulls --from-beginning --property print.key=true").lines());
+    run("", "consume nulls --max-messages 1 --format full").printed("  a  <null>  h=1,h=2");
+    assertErrors(2, "no other input", run("", "produce nulls value --tombstone a"));
+    assertErrors(2, "not print.all", run("", "consume nulls --property print.all=true"));
+  }
+
+  @Test
+  public void theTopicLimitsARecordAndErrorsNameTheLine() {
+    String lines = "first\n" + "x".repeat(2_000_000) + "\nlast\n";
+    run(lines, "produce large").succeeded();
+    assertErrors(1, "Line 2 of standard input: The record of", run(lines, "produce small"));
+    assertEquals(List.of("first"), run("", "consume small").lines());
+    assertErrors(
+        1,
+        "Line 2 of standard input: It is longer",
+        run("\n" + "x".repeat(40 << 20), "produce large"));
+    StockTool nested = run("[".repeat(200_000), "produce large --format json");
+    assertErrors(1, "Line 1", nested);
+    assertTrue(nested.errors().length() < 2000);
+  }
+
+  @Test
+  public void aCreatedTopicIsAnnounced() {
+    assertErrors(0, "Topic ordrs didn't exist, and was created", run("", "produce ordrs x"));
+    assertFalse(run("", "produce ordrs x").errors().contains("created"));
+  }
+
+  @Test
+  public void aFullDiskIsAFailureButAClosedPipeIsNot() {
+    assumeTrue(Files.exists(Path.of("/dev/full")));
+    run("line\n".repeat(50_000), "produce piped").succeeded();
+    assertErrors(1, "The output is incomplete", shell("> /dev/full"));
+    assertEquals(List.of("line"), shell("| head -1").lines());
+  }
+
+  private static StockTool shell(String redirection) {
+    String script =
+        "set -o pipefail; \"$0\" consume piped -b " + broker.bootstrapServers() + " " + redirection;
+    return StockTool.run(
+        "", List.of("bash", "-c", script, TestBroker.PROJECT.resolve("bin/milena").toString()));
+  }
+
+  private static void register(String subject, String schema) {
+    ToolProcess.milena(
+            schema.replace('\'', '"'),
+            "schemas",
+            "register",
+            subject,
+            "-",
+            "--registry",
+            broker.schemaRegistryUrl())
+        .succeeded();
+  }
+
+  private static List<String> offsets(String arguments) {
+    return run("", "consume " + arguments + " --format %o").lines();
+  }
+
+  private static void assertErrors(int exitCode, String text, StockTool run) {
+    assertEquals(run.errors(), exitCode, run.exitCode());
+    assertTrue(run.errors(), run.errors().contains(text));
+  }
+
+  private static StockTool run(String input, String command) {
+    return ToolProcess.milena(input, (command + " -b " + broker.bootstrapServers()).split(" "));
+  }
+}
