@@ -116,6 +116,7 @@ export const records = {
       }
     },
     async export(event, button, app) {
+      const { format } = button.dataset; // drawing turns this button into another
       const mine = list;
       const job = (mine.exported = {
         found: 0,
@@ -125,7 +126,7 @@ export const records = {
       });
       app.draw();
       try {
-        job.message = await exportRecords(app, mine.question, button.dataset.format, job);
+        job.message = await exportRecords(app, mine.question, format, job);
       } catch (failure) {
         job.message = failure.message;
       }

@@ -15,14 +15,14 @@ export function forgetCheck() {
 }
 
 /** @param from the version that the form starts with, or only a `subject` */
-export function registration(app, from, params) {
-  const { subject = '', type, text = '', references = [] } = from;
+export function registration(app, from) {
+  const { subject = '', version, type, text = '', references = [] } = from;
   return change(
     app,
     type ? 'Register a version' : 'Register a schema',
     h(
       'form',
-      { 'data-do': 'check', 'data-edit': 'uncheck', 'data-key': `${subject} ${params.version}` },
+      { 'data-do': 'check', 'data-edit': 'uncheck', 'data-key': `${subject} ${version}` },
       h(
         'label',
         {},
@@ -47,7 +47,7 @@ export function registration(app, from, params) {
         'Schema',
         h(
           'textarea',
-          { name: 'schema', rows: 10, required: true, spellcheck: 'false' },
+          { name: 'schema', rows: 8, required: true, spellcheck: 'false' },
           indented(text) ?? text,
         ),
       ),

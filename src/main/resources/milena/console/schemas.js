@@ -20,7 +20,7 @@ export const subjects = {
   actions: schemaActions,
   view: (data, params, app) => [
     h('div', { class: 'title' }, h('h1', {}, 'Schemas')),
-    h('div', { class: 'tools' }, registration(app, {}, params)),
+    h('div', { class: 'tools' }, registration(app, {})),
     table(COLUMNS, data.subjects, params, 'subjects', cells, 'There is no subject to show.'),
   ],
 };
@@ -39,24 +39,23 @@ export const subject = {
   actions: schemaActions,
   view: ({ shown }, params, app) => [
     h('div', { class: 'title' }, h('h1', {}, shown.subject)),
-    tools(shown, params, app),
+    tools(shown, app),
     ...history(shown, 'subject', {}),
   ],
 };
 
-const tools = (shown, params, app) =>
-  h('div', { class: 'tools' }, compatibility(app, shown), registration(app, shown, params));
+const tools = (shown, app) =>
+  h('div', { class: 'tools' }, compatibility(app, shown), registration(app, shown));
 
-export function schemas({ subjects, shown }, params, app) {
-  const { name, tab } = params;
+export function schemas({ subjects, shown }, { name, tab }, app) {
   if (!shown) {
     return [
-      h('div', { class: 'tools' }, registration(app, { subject: `${name}-value` }, params)),
+      h('div', { class: 'tools' }, registration(app, { subject: `${name}-value` })),
       h('div', { class: 'empty' }, 'This topic has no schema.'),
     ];
   }
   return [
-    tools(shown, params, app),
+    tools(shown, app),
     choices('Subject', subjects, 'subject', shown, 'topic', { name, tab }),
     ...history(shown, 'topic', { name, tab }),
   ];

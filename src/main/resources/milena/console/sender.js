@@ -22,7 +22,7 @@ export function sender(data, app) {
         h('input', { name: 'partition', type: 'number', min: 0, placeholder: 'by key' }),
       ),
       area('value', 'Value', 4),
-      area('headers', 'Headers', 2, 'name=value, one per line'),
+      area('headers', 'Headers', 3, 'name=value, one per line'),
       check('tombstone', 'Tombstone: send a null value'),
       data.hasSchema && check('encode', 'Encode the JSON with the topic’s latest schemas', true),
       h('button', { class: 'main' }, 'Send'),

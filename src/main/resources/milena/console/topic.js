@@ -36,7 +36,7 @@ export const topic = {
       tabs('topic', params, TABS),
       isTopic &&
         line(
-          `${about(data.records)} records`,
+          data.records === 1 ? '1 record' : `${about(data.records)} records`,
           data.tiered && `${about(data.tiered.onlyStored)} only in remote storage`,
           data.tiered && `${about(data.tiered.uncopied)} not uploaded yet`,
           data.size !== null && bytes(data.size) + (data.tiered ? ' on disk' : ''),
@@ -79,6 +79,7 @@ const removals = (app) =>
 async function remove(event, button, app, { name, tab }) {
   const { kind } = button.dataset;
   const label = REMOVALS[kind];
+  const title = `${label} ${name}?`;
   const request = async (confirm) => {
     try {
       await app.ask(`topic/${kind}`, { name }, { confirm });
@@ -88,7 +89,7 @@ async function remove(event, button, app, { name, tab }) {
     } catch (failure) {
       const { effects } = failure;
       if (!effects) tell(failure.message, true);
-      else if (await confirmLoss({ title: `${label} ${name}?`, effects, label, name })) await request(name);
+      else if (await confirmLoss({ title, effects, label, name })) await request(name);
     }
   };
   await request();
