@@ -1,9 +1,9 @@
 // Saves the records of a search as a file. The browser collects them, page by page.
-import { bytes, count, number } from './format.js';
+import { count, number } from './format.js';
 
 const RECORDS_MAX = 10000;
 const BYTES_MAX = 50e6;
-export const LIMIT = `${number(RECORDS_MAX)} records or ${bytes(BYTES_MAX)}`;
+export const LIMIT = `${number(RECORDS_MAX)} records or ${BYTES_MAX / 1e6} MB`;
 
 const FORMATS = {
   jsonl: { type: 'application/jsonl', head: '', line: jsonLine },

@@ -57,7 +57,7 @@ export function registration(app, from) {
         'References',
         h(
           'textarea',
-          { name: 'references', rows: 1, placeholder: '[{"name": …, "subject": …, "version": 1}]' },
+          { name: 'references', rows: 2, placeholder: '[{"name": …, "subject": …, "version": 1}]' },
           references.length ? JSON.stringify(references) : '',
         ),
       ),

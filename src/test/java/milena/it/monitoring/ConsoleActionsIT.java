@@ -11,8 +11,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.time.Duration;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +23,8 @@ import milena.it.fixture.Browser;
 import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
+import milena.kafka.api.changes.ChangeLog;
+import milena.testing.LogLines;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -287,7 +289,10 @@ public class ConsoleActionsIT extends JUnitSuite {
     assertTrue(browser.value("document.querySelector('dialog .danger').disabled").asBoolean());
     browser.type("dialog input", topic);
     screenshots(kind);
-    browser.click("dialog .danger");
+    try (LogLines log = new LogLines(ChangeLog.class)) {
+      browser.click("dialog .danger");
+      Await.until("the change is logged", () -> !log.containing(topic).isEmpty());
+    }
   }
 
   @Test
@@ -410,6 +415,7 @@ public class ConsoleActionsIT extends JUnitSuite {
     browser.await("!document.querySelector('[data-do=execute]')");
     browser.click("form[data-do=plan] button");
     browser.awaitText("+2");
+    browser.await("document.querySelector('.sheet .warn[role=alert]')");
     screenshots("reset");
     browser.click("[data-do=execute]");
     browser.awaitText("The group has read everything.");
@@ -421,7 +427,7 @@ public class ConsoleActionsIT extends JUnitSuite {
   public void inABrowserSettingsAreChangedAndRestored() throws Exception {
     create("tuned", Map.of(), 2);
     open(origin, "topic?name=tuned&tab=settings&q=retention.ms");
-    browser.type("[data-name='retention.ms'] input", "3600000");
+    browser.type("[data-name='retention.ms'] input", "1h");
     browser.click("[data-name='retention.ms'] button");
     browser.click("dialog .danger");
     awaitSetting("topic/settings?name=tuned", "retention.ms", "3600000");

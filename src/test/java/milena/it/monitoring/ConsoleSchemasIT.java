@@ -167,6 +167,9 @@ public class ConsoleSchemasIT extends JUnitSuite {
   @Test
   public void changesNeedTheAclsOfKafkaAndTheRegistry() throws Exception {
     milena("x", "produce guarded").succeeded();
+    // As in Kafka, DELETE on the cluster allows deleting any topic.
+    milena("", "acls allow ANONYMOUS all --cluster").succeeded();
+    milena("", "acls deny ANONYMOUS delete --cluster").succeeded();
     milena("", "acls allow ANONYMOUS read --topic guarded").succeeded();
     open("guarded");
     String schema = "{schema: '\"string\"'}";

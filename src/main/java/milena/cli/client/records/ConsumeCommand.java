@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
@@ -66,11 +65,8 @@ public final class ConsumeCommand extends ClientCommand {
   /** A group waits this long for a member that died; Kafka's clients set a session of 45 s. */
   private static final int JOIN_WITHIN_S = 60;
 
-  @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "Topics to read.")
-  private List<String> listedTopics = List.of();
-
-  @Option(names = "--topic", paramLabel = "TOPIC", description = "A topic, as in Kafka's tool.")
-  private List<String> namedTopics = List.of();
+  @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "Topics to read.")
+  private List<String> topics;
 
   @Option(
       names = {"--from", "--offset"},
@@ -181,9 +177,6 @@ public final class ConsumeCommand extends ClientCommand {
 
   private void checkOptions() {
     Numbers.requirePositive(max, "--max");
-    if (topics().isEmpty()) {
-      throw new UsageError("Name a topic: milena consume TOPIC.");
-    }
     rejectBoth(raw && decode, "--raw or --decode");
     rejectBoth(fromBeginning && from != null, "--from or --from-beginning");
     rejectBoth(committed && isolationLevel != null, "--committed or --isolation-level");
@@ -202,10 +195,6 @@ public final class ConsumeCommand extends ClientCommand {
     if (areGiven) {
       throw new UsageError("Give either " + options + ".");
     }
-  }
-
-  private List<String> topics() {
-    return Stream.concat(listedTopics.stream(), namedTopics.stream()).distinct().toList();
   }
 
   private static StartingPoint position(String text) {
@@ -272,13 +261,13 @@ public final class ConsumeCommand extends ClientCommand {
 
   private void join(KafkaConsumer<byte[], byte[]> consumer) {
     // Fail early: the group would wait for a misspelt topic or missing brokers.
-    topics().forEach(topic -> OffsetQueries.partitionsOf(consumer, topic));
+    topics.forEach(topic -> OffsetQueries.partitionsOf(consumer, topic));
     // Reading may go on for days, so the admin client is closed before it.
     try (Admin admin = cluster.admin()) {
       BrokerChecks.requireGroups(admin);
     }
     consumer.subscribe(
-        topics(),
+        topics,
         new ConsumerRebalanceListener() {
           @Override
           public void onPartitionsAssigned(Collection<TopicPartition> given) {
@@ -310,7 +299,7 @@ public final class ConsumeCommand extends ClientCommand {
 
   private void assign(KafkaConsumer<byte[], byte[]> consumer) {
     List<TopicPartition> mine = new ArrayList<>();
-    for (String topic : topics()) {
+    for (String topic : topics) {
       List<TopicPartition> all = OffsetQueries.partitionsOf(consumer, topic);
       partitions.forEach(index -> Topics.requirePartition(topic, index, all.size()));
       all.stream()

@@ -8,7 +8,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,21 +67,11 @@ public final class ProduceCommand extends ClientCommand {
 
   private static final int ERROR_CHARS_MAX = 1000;
 
-  @Parameters(
-      index = "0",
-      arity = "0..1",
-      paramLabel = "TOPIC",
-      description = "The topic to write to.")
-  private String firstArgument;
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic to write to.")
+  private String topic;
 
   @Parameters(index = "1..*", paramLabel = "VALUE", description = "Values, one record each.")
-  private List<String> otherArguments = List.of();
-
-  @Option(
-      names = "--topic",
-      paramLabel = "TOPIC",
-      description = "The topic, as in Kafka's tool. All arguments are then values.")
-  private String namedTopic;
+  private List<String> values = List.of();
 
   @Option(
       names = {"-f", "--file"},
@@ -158,7 +147,6 @@ public final class ProduceCommand extends ClientCommand {
       description = "none, gzip, snappy, lz4, zstd.")
   private String compression;
 
-  private String topic;
   private InputRecord input;
   private RecordSender sender;
   private Progress progress;
@@ -168,13 +156,8 @@ public final class ProduceCommand extends ClientCommand {
 
   @Override
   protected void run() throws Exception {
-    List<String> values = new ArrayList<>(otherArguments);
-    topic = namedTopic == null ? firstArgument : namedTopic;
-    if (namedTopic != null && firstArgument != null) {
-      values.add(0, firstArgument);
-    }
     applyProperties();
-    checkOptions(!values.isEmpty() || !files.isEmpty());
+    checkOptions();
     input = input();
     progress = new Progress(err());
     Properties config = config();
@@ -210,11 +193,9 @@ public final class ProduceCommand extends ClientCommand {
     separator = RecordFormat.unescaped(separator);
   }
 
-  private void checkOptions(boolean hasInput) {
+  private void checkOptions() {
+    boolean hasInput = !values.isEmpty() || !files.isEmpty();
     boolean describesLines = key != null || separator != null || nullMarker != null;
-    if (topic == null) {
-      throw new UsageError("Name a topic: milena produce TOPIC.");
-    }
     if (format == LineFormat.json && describesLines) {
       throw new UsageError(
           "With --format json each line has its own key and nulls: leave out --key, --key-separator and --null-marker.");
