@@ -54,6 +54,7 @@ public class RecordToolsIT extends JUnitSuite {
     assertEquals(List.of("0", "1", "2"), offsets("orders --from-beginning --follow --until 3"));
     assertEquals(List.of("0", "1", "2"), offsets("orders --from-beginning --follow --until 0s"));
     assertErrors(0, "Starting orders-0 at 3", run("", "consume orders --from 1767225602000"));
+    assertErrors(0, "--until omits nothing", run("", "consume orders --until 1767225602000"));
     for (String wrong :
         List.of("--until -1", "--where city", "--key a -g g", "--from 1 --from-beginning")) {
       assertEquals(wrong, 2, run("", "consume orders " + wrong).exitCode());

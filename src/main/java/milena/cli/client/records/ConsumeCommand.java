@@ -309,11 +309,18 @@ public final class ConsumeCommand extends ClientCommand {
     consumer.assign(mine);
     StartingPoint point = position(from != null ? from : startsAtEnd() ? "end" : "beginning");
     try (Admin admin = cluster.admin()) {
-      Map<TopicPartition, Long> starts =
-          OffsetQueries.resolve(admin, point, OffsetQueries.ranges(admin, mine));
+      var ranges = OffsetQueries.ranges(admin, mine);
+      Map<TopicPartition, Long> starts = OffsetQueries.resolve(admin, point, ranges);
       starts.forEach(consumer::seek);
       if (point instanceof StartingPoint.Offset wanted) {
         warnIfMoved(wanted.offset(), starts);
+      }
+      // Milliseconds since 1970 look like an offset, and would limit nothing.
+      if (until != null
+          && !follow
+          && position(until) instanceof StartingPoint.Offset last
+          && ranges.values().stream().allMatch(range -> range.end() < last.offset())) {
+        printError("No partition reaches offset " + until + ", so --until omits nothing.");
       }
     }
   }
