@@ -189,7 +189,7 @@ final class DevCommand implements Callable<Integer> {
 
   private void onUp(String size, String servers, List<String> consoles, String registries) {
     String first = servers.split(",")[0];
-    String at = first.equals("127.0.0.1:9092") ? "" : " -b " + first;
+    String at = " -b " + first; // a profile may name another cluster
     System.out.println(
         String.join(
             System.lineSeparator(),
