@@ -34,10 +34,13 @@
         <include>README.md</include>
         <include>SECURITY.md</include>
         <include>application.conf</include>
+        <include>bench/README.md</include>
+        <include>bench/*.jsonl</include>
         <include>compose*.yaml</include>
         <include>config/**</include>
         <include>docs/**</include>
         <include>deploy/**</include>
+        <include>examples/**</include>
       </includes>
       <excludes>
         <exclude>deploy/*.xml</exclude>
@@ -47,6 +50,7 @@
         <exclude>deploy/helm/test</exclude>
         <exclude>deploy/image/**</exclude>
         <exclude>deploy/libraries/**</exclude>
+        <exclude>examples/**/run</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

@@ -10,6 +10,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.RecoveryState.Comparison;
 import milena.metadata.recovery.RecoveryState.Disputed;
+import milena.metadata.recovery.RecoveryState.Undeleted;
 import milena.metadata.recovery.ReplicaEvidence;
 import milena.metadata.recovery.ReplicaEvidence.Cut;
 import milena.metadata.recovery.ReplicaState;
@@ -135,6 +136,9 @@ final class RecoveryAlerts {
     } else if (state instanceof Disputed disputed) {
       return "%s is offline while the controller checks the further records of broker %d. It resumes by itself when one of brokers %s runs."
           .formatted(handle, disputed.claimant(), new TreeSet<>(disputed.witnesses()));
+    } else if (state instanceof Undeleted undeleted) {
+      return "%s is offline after its topic was undeleted. It resumes by itself when one of brokers %s runs."
+          .formatted(handle, new TreeSet<>(undeleted.kept()));
     } else if (state instanceof AfterPowerLoss powerLoss) {
       List<Integer> awaited =
           silent.stream().filter(powerLoss.awaited()::contains).sorted().toList();

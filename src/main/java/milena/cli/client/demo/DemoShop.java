@@ -43,7 +43,9 @@ public final class DemoShop {
           Map.entry("Hana", "JP"));
   private static final List<String> ITEMS = List.of("apples", "bread", "cheese", "dates", "tea");
 
-  /** A demo that nobody stops must not fill the disk. */
+  /** Seven hours' worth. A user may remove the retention, and the disk must not fill up. */
+  private static final long ORDERS_MAX = 1_000_000;
+
   private static final Map<String, String> RETENTION =
       Map.of(
           "retention.ms", "86400000", "retention.bytes", "67108864", "segment.bytes", "16777216");
@@ -102,7 +104,7 @@ public final class DemoShop {
         Map.of("bootstrap.servers", servers, "client.id", "checkout", "linger.ms", 0);
     Random random = new Random();
     try (var producer = new KafkaProducer<>(settings, new StringSerializer(), serializer)) {
-      for (long id = 1; ; id++) {
+      for (long id = 1; id <= ORDERS_MAX; id++) {
         var customer = CUSTOMERS.get(random.nextInt(CUSTOMERS.size()));
         ObjectNode order = Json.object().put("id", id);
         order
