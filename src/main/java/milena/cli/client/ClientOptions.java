@@ -13,6 +13,7 @@ import java.util.Properties;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import milena.common.TextInput;
+import milena.common.config.SettingUnits;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -56,10 +57,14 @@ public class ClientOptions {
   static final class TimeoutConverter implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
-      if (!text.matches("[-+]?\\d{1,9}s?|\\d{1,7}m")) {
-        throw new TypeConversionException("'" + text + "' is not a duration such as 30, 60s or 5m");
+      String amount = text.replaceFirst("^\\+", "");
+      try {
+        return amount.matches("-?\\d{1,9}")
+            ? Integer.parseInt(amount)
+            : (int) Math.min(Integer.MAX_VALUE, SettingUnits.duration(amount, "s"));
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
       }
-      return Integer.parseInt(text.replaceAll("[sm]", "")) * (text.endsWith("m") ? 60 : 1);
     }
   }
 
@@ -159,23 +164,22 @@ public class ClientOptions {
   /**
    * Chooses between an address in the environment and one in {@link #fileSettings}. Only {@code
    * --profile} wins a conflict, because a forgotten variable would send the command to the wrong
-   * cluster.
+   * cluster. For the same reason, the variable never supplies an address that a profile lacks.
    *
    * @param option the option that overrides both
    * @param areSame tells whether two addresses without a common server lead to the same cluster
    * @return empty if neither is set
-   * @throws UsageError if both are set, and may lead to different clusters
+   * @throws UsageError if the two may lead to different clusters
    */
   public Optional<String> address(
       String option, String variable, String setting, BiPredicate<String, String> areSame) {
-    String inEnvironment = environment.get(variable);
+    String inEnvironment = profile == null ? environment.get(variable) : null;
     String inFile = fileSettings().getProperty(setting);
-    if (servers(inFile).isEmpty()) {
+    if (servers(inFile).isEmpty() && implicitProfile().isEmpty()) {
       return Optional.ofNullable(inEnvironment == null ? inFile : inEnvironment);
     }
     // The comparison logs in at both addresses, so it is not for a profile's credentials.
-    if (profile == null
-        && !servers(inEnvironment).isEmpty()
+    if (!servers(inEnvironment).isEmpty()
         && Collections.disjoint(servers(inEnvironment), servers(inFile))
         && (file == null || !areSame.test(inEnvironment, inFile))) {
       throw new UsageError(
@@ -185,10 +189,10 @@ public class ClientOptions {
                   String.join(",", servers(inEnvironment)),
                   setting,
                   source(),
-                  String.join(",", servers(inFile)),
+                  servers(inFile).isEmpty() ? "not set" : String.join(",", servers(inFile)),
                   file == null ? "--profile or " + option : option));
     }
-    return Optional.of(inFile.strip());
+    return Optional.ofNullable(inFile).map(String::strip);
   }
 
   /** Splits a list of addresses, and drops the credentials and trailing slashes of URLs. */

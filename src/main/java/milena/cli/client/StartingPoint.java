@@ -1,7 +1,6 @@
 package milena.cli.client;
 
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -9,6 +8,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import milena.common.config.SettingUnits;
 
 /** Describes where to start reading a partition, as given on the command line. */
 public sealed interface StartingPoint {
@@ -33,9 +33,7 @@ public sealed interface StartingPoint {
 
   String SYNTAX =
       "beginning, end, an offset (42), the last N records of each partition (-10), a time"
-          + " (2026-01-31T12:00:00, local unless Z or +01:00 follows; or a date), or an age (90s, 15m, 2h, 7d)";
-
-  Pattern AGO = Pattern.compile("(\\d{1,9})([smhd])");
+          + " (2026-01-31T12:00:00, local unless Z or +01:00 follows; or a date), or an age (90s, 15m, 2h, 7d, 1w)";
 
   /**
    * @throws UsageError when the text is not in {@link #SYNTAX}
@@ -52,13 +50,10 @@ public sealed interface StartingPoint {
         long number = Long.parseLong(text);
         return text.startsWith("-") ? new Last(-number) : new Offset(number);
       }
-      Matcher ago = AGO.matcher(text);
-      if (ago.matches()) {
-        return new Time(
-            nowMs - unit(ago.group(2)).multipliedBy(Long.parseLong(ago.group(1))).toMillis());
-      }
-      return new Time(instant(text, zone).toEpochMilli());
-    } catch (DateTimeException | NumberFormatException | ArithmeticException e) {
+      boolean isDate = text.contains("-");
+      return new Time(
+          isDate ? instant(text, zone).toEpochMilli() : nowMs - SettingUnits.duration(text, "ms"));
+    } catch (DateTimeException | IllegalArgumentException | ArithmeticException e) {
       throw new UsageError("'" + text + "' is not a position. It can be " + SYNTAX + ".");
     }
   }
@@ -75,14 +70,5 @@ public sealed interface StartingPoint {
     return zoned.matches()
         ? LocalDateTime.parse(zoned.group(1)).toInstant(ZoneOffset.of(zoned.group(2)))
         : LocalDateTime.parse(text).atZone(zone).toInstant();
-  }
-
-  private static Duration unit(String letter) {
-    return switch (letter) {
-      case "s" -> Duration.ofSeconds(1);
-      case "m" -> Duration.ofMinutes(1);
-      case "h" -> Duration.ofHours(1);
-      default -> Duration.ofDays(1);
-    };
   }
 }

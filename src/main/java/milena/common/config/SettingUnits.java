@@ -80,26 +80,43 @@ public final class SettingUnits {
     String setting = name + "=" + value;
     String ownUnit = DURATION_NAMES.get(name.substring(name.lastIndexOf('.') + 1));
     if (ownUnit != null) {
-      Long unitMs = MS.get(amount.group(2));
-      require(unitMs != null, setting + ": a duration takes ms, s, m, h, d or w.");
-      return whole(setting, amount.group(1), unitMs, MS.get(ownUnit));
+      return "" + duration(setting, value.strip(), ownUnit);
     }
     if (name.matches(SIZE_NAME)) {
       Long unitBytes = BYTES.get(amount.group(2).toLowerCase(Locale.ROOT));
       require(
           unitBytes != null, setting + ": a size takes B, kB, MB, GB, TB, KiB, MiB, GiB or TiB.");
-      return whole(setting, amount.group(1), unitBytes, 1);
+      return "" + whole(setting, amount.group(1), unitBytes, 1);
     }
     return value;
   }
 
-  private static String whole(String setting, String number, long givenUnit, long ownUnit) {
+  /**
+   * Reads a duration such as {@code 1.5h}.
+   *
+   * @param unit of the result, such as {@code ms}
+   * @throws IllegalArgumentException if the text is no duration, or not a whole number in that unit
+   */
+  public static long duration(String text, String unit) {
+    return duration(text, text, unit);
+  }
+
+  private static long duration(String setting, String text, String unit) {
+    Matcher amount = AMOUNT.matcher(text);
+    require(
+        amount.matches() && MS.containsKey(amount.group(2)),
+        setting + ": a duration takes ms, s, m, h, d or w.");
+    return whole(setting, amount.group(1), MS.get(amount.group(2)), MS.get(unit));
+  }
+
+  private static long whole(String setting, String number, long givenUnit, long ownUnit) {
     // A negative number means "no limit" or "inherit", which -1d doesn't say.
     require(!number.startsWith("-"), setting + ": a negative value takes no unit.");
     try {
       BigDecimal total = new BigDecimal(number).multiply(BigDecimal.valueOf(givenUnit));
-      return ""
-          + total.divide(BigDecimal.valueOf(ownUnit), 0, RoundingMode.UNNECESSARY).longValueExact();
+      return total
+          .divide(BigDecimal.valueOf(ownUnit), 0, RoundingMode.UNNECESSARY)
+          .longValueExact();
     } catch (ArithmeticException e) {
       throw new IllegalArgumentException(
           setting + " is too large, or not a whole number in the setting's own unit.", e);

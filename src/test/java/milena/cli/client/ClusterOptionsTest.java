@@ -45,6 +45,18 @@ public class ClusterOptionsTest extends JUnitSuite {
   }
 
   @Test
+  public void aTimeoutTakesTheUnitsOfSettings() throws IOException {
+    for (var each : Map.of("7", 7, "+7s", 7, "5m", 300, "1h", 3600, "5000ms", 5).entrySet()) {
+      ClusterOptions options = options("", Map.of(), "--timeout", each.getKey());
+      assertEquals((int) each.getValue(), options.timeoutSeconds());
+    }
+    Assert.assertThrows(
+        CommandLine.ParameterException.class, () -> options("", Map.of(), "--timeout", "1500ms"));
+    Assert.assertThrows(
+        UsageError.class, options("", Map.of(), "--timeout", "9999w")::timeoutSeconds);
+  }
+
+  @Test
   public void theOptionWins() throws IOException {
     assertEquals("test:1", options(STAGING, PRODUCTION, "-b", "test:1").bootstrap());
     assertEquals("test:1", options(CONTROLLERS, PRODUCTION, "-b", "test:1").bootstrap());

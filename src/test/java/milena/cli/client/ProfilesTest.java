@@ -10,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.Assert;
@@ -68,6 +69,21 @@ public class ProfilesTest extends JUnitSuite {
     assertEquals("prod:1", options("--profile", "prod").bootstrap());
     environment.put("MILENA_BOOTSTRAP", "prod:1");
     assertEquals("prod:1", options().bootstrap());
+  }
+
+  @Test
+  public void aVariableDoesNotCompleteAProfile() throws IOException {
+    environment.put("URL", "http://other:1");
+    assertEquals(Optional.empty(), url("--profile", "prod"));
+    String error = Assert.assertThrows(UsageError.class, this::url).getMessage();
+    assertTrue(error, error.contains("http://other:1") && error.contains("current profile prod"));
+    assertEquals(Optional.of("http://other:1"), url("-b", "test:1"));
+    assertEquals(
+        Optional.of("http://other:1"), url("--client-config", file("bootstrap.servers=test:1")));
+  }
+
+  private Optional<String> url(String... words) {
+    return options(words).address("--url", "URL", "url", (one, other) -> false);
   }
 
   @Test

@@ -33,6 +33,15 @@ public class StartingPointTest extends JUnitSuite {
   }
 
   @Test
+  public void agesTakeTheUnitsOfSettings() {
+    Map.of("1w", 604_800_000, "1.5h", 5_400_000, "250ms", 250)
+        .forEach(
+            (text, ms) ->
+                assertEquals(
+                    new StartingPoint.Time(NOW_MS - ms), StartingPoint.parse(text, NOW_MS, ZONE)));
+  }
+
+  @Test
   public void aZoneOffsetIsHonoured() {
     for (String time : new String[] {"17:30:00+05:30", "17:30+0530", "07:00:00.000-05", "12:00Z"}) {
       assertEquals(
