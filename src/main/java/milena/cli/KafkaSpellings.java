@@ -1,14 +1,15 @@
 package milena.cli;
 
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Lets commands be written as for Kafka's tools, where subcommands and names are options: {@code
@@ -31,21 +32,17 @@ final class KafkaSpellings {
       rewrite(command, words -> liftSubcommand(command.subcommands().keySet(), words));
       addTo(command);
     } else if (!command.positionalParameters().isEmpty()) {
-      String label = command.positionalParameters().get(0).paramLabel();
+      PositionalParamSpec name = command.positionalParameters().get(0);
+      String label = name.paramLabel();
       String option = "--" + label.toLowerCase(Locale.ROOT);
       if (NAME_LABELS.contains(label) && command.findOption(option) == null) {
-        // The parser sees the option only if its value is missing or looks like an option.
         command.addOption(
             OptionSpec.builder(option)
                 .type(String.class)
-                .converters(
-                    text -> {
-                      throw new TypeConversionException("not a name");
-                    })
+                .parameterConsumer((words, self, spec) -> requireName(option, name, words))
                 .paramLabel(label)
                 .description("The same as the argument " + label + ".")
                 .build());
-        rewrite(command, words -> liftNames(option, words));
       }
     }
   }
@@ -70,21 +67,18 @@ final class KafkaSpellings {
     }
   }
 
-  /** The names go first, because that is the place of their argument. */
-  private static void liftNames(String option, List<String> words) {
-    List<String> names = new ArrayList<>();
-    for (int i = 0; i < words.size() && !words.get(i).equals("--"); i++) {
-      if (words.get(i).startsWith(option + "=")) {
-        words.add(i + 1, words.get(i).substring(option.length() + 1));
-        words.set(i, option);
-      }
-      if (words.get(i).equals(option)
-          && i + 1 < words.size()
-          && !words.get(i + 1).startsWith("-")) {
-        names.add(words.remove(i + 1));
-        words.remove(i--);
-      }
+  /** Leaves the option's value to the parser, which then takes it as the argument. */
+  private static void requireName(
+      String option, PositionalParamSpec name, List<String> reversedWords) {
+    CommandLine line = name.command().commandLine();
+    if (reversedWords.isEmpty() || reversedWords.get(reversedWords.size() - 1).startsWith("-")) {
+      throw new ParameterException(line, option + " needs a name");
     }
-    words.addAll(0, names);
+    if (!name.isMultiValue() && !name.stringValues().isEmpty()) {
+      throw new ParameterException(
+          line,
+          "give only one %s: it is '%s', so leave out %s"
+              .formatted(name.paramLabel(), name.stringValues().get(0), option));
+    }
   }
 }

@@ -41,7 +41,7 @@ public class CommandsTest extends JUnitSuite {
             "topics --describe --topic delete", "topics describe delete",
             "group --reset-offsets --topic t --to 1 --group g",
                 "groups reset-offsets g -t t --to 1",
-            "produce value --topic t", "produce t value",
+            "produce -k k --topic=t value", "produce t value -k k",
             "topics delete --topic a -- --topic b", "topics delete a -- --topic b")
         .forEach((kafkas, ours) -> assertEquals(kafkas, parsed(ours), parsed(kafkas)));
   }
@@ -52,6 +52,9 @@ public class CommandsTest extends JUnitSuite {
         List.of(
             "topics --list --delete --topic t",
             "groups describe g --group h",
+            "produce victim --topic t",
+            "produce --topic victim --topic t",
+            "produce --topic=victim -k k --topic=t",
             "topics delete t --topic",
             "topics describe --topic=-t")) {
       Assert.assertThrows(line, CommandLine.ParameterException.class, () -> parsed(line));
