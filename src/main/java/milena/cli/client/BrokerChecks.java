@@ -10,9 +10,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
@@ -23,6 +26,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 public final class BrokerChecks {
   private static final String OFFSETS_TOPIC = "__consumer_offsets";
   private static final String OFFSETS_REPLICAS = "offsets.topic.replication.factor";
+  private static final String AUTO_CREATE = "auto.create.topics.enable";
 
   private BrokerChecks() {}
 
@@ -66,6 +70,36 @@ public final class BrokerChecks {
     if (nodes.get(id).isFenced()) {
       throw new CommandFailure(
           "Broker " + id + " is down or unreachable, and only it can answer this.");
+    }
+  }
+
+  /**
+   * Passes if the user may not find out.
+   *
+   * @throws CommandFailure when the topic doesn't exist, and the brokers won't create it
+   */
+  public static void requireAutoCreation(Admin admin, String topic) {
+    try {
+      boolean isOff =
+          await(admin.describeCluster().nodes()).stream()
+              .findFirst()
+              .map(broker -> Configs.of(admin, Configs.broker(broker.id())).get(AUTO_CREATE))
+              .filter(setting -> "false".equals(setting.value()))
+              .isPresent();
+      if (isOff) {
+        // A broker may not know a new topic yet. The controller does, and fails this dry run.
+        var dryRun = new CreateTopicsOptions().validateOnly(true);
+        await(
+            admin
+                .createTopics(
+                    List.of(new NewTopic(topic, Optional.empty(), Optional.empty())), dryRun)
+                .all());
+        throw new CommandFailure(
+            "There is no topic %s, and %s is false. Create it with 'milena topics create %1$s'."
+                .formatted(topic, AUTO_CREATE));
+      }
+    } catch (ApiException e) {
+      // The producer waits for the topic.
     }
   }
 

@@ -12,6 +12,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Looks up the offsets of starting points in partitions. */
@@ -63,8 +64,14 @@ public final class OffsetQueries {
     Map<TopicPartition, OffsetSpec> requested = new HashMap<>();
     partitions.forEach(p -> requested.put(p, which));
     Map<TopicPartition, Long> offsets = new HashMap<>();
-    if (!requested.isEmpty()) {
-      await(admin.listOffsets(requested).all()).forEach((p, info) -> offsets.put(p, info.offset()));
+    try {
+      if (!requested.isEmpty()) {
+        await(admin.listOffsets(requested).all())
+            .forEach((p, info) -> offsets.put(p, info.offset()));
+      }
+    } catch (TimeoutException e) {
+      List<String> topics = partitions.stream().map(TopicPartition::topic).toList();
+      throw Topics.explain(e, admin, topics, requested::containsKey);
     }
     return offsets;
   }

@@ -11,19 +11,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import milena.common.Amounts;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.LeaderNotAvailableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Looks up topics, partitions and leaders with the admin client. */
 public final class Topics {
+  private static final int EXPLAIN_WITHIN_MS = 2_000;
 
   private Topics() {}
 
@@ -77,6 +84,34 @@ public final class Topics {
     partitions(describe(admin, names)).forEach((name, each) -> leaders.put(name, each.leader()));
     leaders.values().removeIf(leader -> leader == null || leader.isEmpty());
     return leaders;
+  }
+
+  /**
+   * Returns an exception that names the partitions without a leader, or else the timeout. Call it
+   * only after the timeout, because most elections finish in time.
+   */
+  public static KafkaException explain(
+      TimeoutException timeout,
+      Admin admin,
+      Collection<String> names,
+      Predicate<TopicPartition> isNeeded) {
+    var options = new DescribeTopicsOptions().timeoutMs(EXPLAIN_WITHIN_MS);
+    Map<TopicPartition, TopicPartitionInfo> offline;
+    try {
+      offline =
+          partitions(
+              await(admin.describeTopics(new TreeSet<>(names), options).allTopicNames()).values());
+    } catch (KafkaException e) {
+      return timeout;
+    }
+    offline
+        .entrySet()
+        .removeIf(each -> hasLeader(each.getValue()) || !isNeeded.test(each.getKey()));
+    return offline.isEmpty()
+        ? timeout
+        : new LeaderNotAvailableException(
+            "There is no leader for %s. See 'milena cluster health'."
+                .formatted(Amounts.firstOf(offline.keySet())));
   }
 
   public static boolean hasLeader(TopicPartitionInfo partition) {

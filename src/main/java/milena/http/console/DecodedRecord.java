@@ -42,6 +42,11 @@ public record DecodedRecord(RecordCursor stored, Part key, Part value)
   }
 
   @Override
+  public boolean isValueDecoded() {
+    return value.schema() != null;
+  }
+
+  @Override
   public Header[] headers() {
     return stored.headers();
   }

@@ -36,19 +36,20 @@ public record RecordContent(Long timestampMs, byte[] key, byte[] value, List<Hea
           "value_base64",
           "headers");
 
-  private static final Set<String> CONTENT = Set.of("key", "key_base64", "value", "value_base64");
   private static final Set<String> HEADER_FIELDS = Set.of("name", "value", "value_base64");
 
   /**
-   * Reads a JSON object. Its topic, partition, offset and transaction are ignored: they describe
-   * the record's source.
+   * Reads a JSON object. Its topic, partition and offset are ignored: they describe the record's
+   * source.
    *
    * @throws UnusableInput instead of dropping or changing a part
    */
   public static RecordContent of(JsonNode node) {
     requireFields(node, "A record", FIELDS);
-    if (CONTENT.stream().noneMatch(node::has)) {
-      throw new UnusableInput("A record needs a key or a value: " + quoted(node) + ".");
+    if (node.hasNonNull("transaction")) {
+      throw new UnusableInput(
+          "The record is marked %s, and writing it would commit it. Remove it, or remove its field \"transaction\" to write it anyway."
+              .formatted(quoted(text(node.get("transaction")))));
     }
     return new RecordContent(
         timestampMs(node), bytes(node, "key"), bytes(node, "value"), headers(node.path("headers")));

@@ -3,11 +3,15 @@ package milena.record.tools;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
 
-/** Matches records by their key, by fields of their value, and by text in any of their parts. */
+/**
+ * Matches records by their key, by fields of their value, and by text in any of their parts. Not
+ * thread-safe.
+ */
 public final class RecordFilter {
   /** A record whose key and value are JSON if a schema has decoded them. Either may be null. */
   public interface Candidate {
@@ -16,6 +20,8 @@ public final class RecordFilter {
     boolean isKeyDecoded();
 
     ByteBuffer valueBytes();
+
+    boolean isValueDecoded();
 
     Header[] headers();
   }
@@ -27,6 +33,8 @@ public final class RecordFilter {
 
   /** Null for ASCII text, which is found without decoding the records. */
   private final Pattern unicodeText;
+
+  private long undecoded;
 
   /**
    * @param key the whole key; null for any
@@ -48,22 +56,36 @@ public final class RecordFilter {
   }
 
   public boolean accepts(Candidate record) {
-    if (key != null && !hasKey(record)) {
-      return false;
+    if (key != null) {
+      ByteBuffer found = record.keyBytes();
+      // A decoded string also matches without its quotes.
+      if (!key.equals(found) && !(quotedKey.equals(found) && record.isKeyDecoded())) {
+        undecoded +=
+            namesSchema(found, record, "__key_schema_id") && !record.isKeyDecoded() ? 1 : 0;
+        return false;
+      }
     }
     if (!fields.isEmpty()) {
       ByteBuffer value = record.valueBytes();
       if (!fields.stream().allMatch(field -> field.holdsFor(value))) {
+        undecoded +=
+            namesSchema(value, record, "__value_schema_id") && !record.isValueDecoded() ? 1 : 0;
         return false;
       }
     }
     return text.length == 0 || hasText(record);
   }
 
-  /** A decoded string also matches without its quotes. */
-  private boolean hasKey(Candidate record) {
-    ByteBuffer found = record.keyBytes();
-    return key.equals(found) || quotedKey.equals(found) && record.isKeyDecoded();
+  /** Counts the rejected records that might have matched if their schema had decoded them. */
+  public long undecoded() {
+    return undecoded;
+  }
+
+  /** Confluent's serializers write the schema id into a header, or after a leading byte 0. */
+  private static boolean namesSchema(ByteBuffer part, Candidate record, String header) {
+    return part != null
+        && (part.remaining() > Integer.BYTES && part.get(part.position()) == 0
+            || Arrays.stream(record.headers()).anyMatch(each -> each.key().equals(header)));
   }
 
   private boolean hasText(Candidate record) {

@@ -60,7 +60,7 @@ public final class OutputDecoder implements AutoCloseable {
       return schemas.namedBy(framing, subject);
     } catch (CommandFailure e) {
       if (failure == null) {
-        warnings.accept("Some records are printed raw. " + e.getMessage());
+        warnings.accept("Some records can't be decoded. " + e.getMessage());
       }
       failure = e;
       if (e instanceof RegistryClient.ErrorResponse response && response.status < 500) {

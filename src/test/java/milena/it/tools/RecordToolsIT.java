@@ -9,11 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.it.fixture.ToolProcess;
 import milena.testing.Slow;
 import milena.testkit.DisposableBroker;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.Test;
@@ -28,7 +33,8 @@ public class RecordToolsIT extends JUnitSuite {
   @BeforeClass
   public static void start() {
     DisposableBroker.Plan plan = DisposableBroker.with().schemas();
-    List.of("nulls", "typed", "small", "piped").forEach(name -> plan.topic(name, 1));
+    List.of("nulls", "typed", "small", "piped", "skewed", "opaque", "paid", "replayed")
+        .forEach(name -> plan.topic(name, 1));
     plan.topic("orders", 1, Map.of("retention.ms", "-1"));
     broker = plan.topic("large", 1, Map.of("max.message.bytes", "10000000")).start();
     String orders =
@@ -62,6 +68,75 @@ public class RecordToolsIT extends JUnitSuite {
   }
 
   @Test
+  public void timesSelectAWindowAlsoIfTimestampsAreOutOfOrder() {
+    long nowMs = System.currentTimeMillis();
+    String lines =
+        Stream.of(117, 1, 100, 130, 83)
+            .map(age -> "{\"value\":\"v\",\"timestamp\":%d}\n".formatted(nowMs - age * 60_000L))
+            .collect(Collectors.joining());
+    run(lines, "produce skewed --format json").succeeded();
+    assertEquals(List.of("0", "2", "4"), offsets("skewed --from 2h --until 1h"));
+    assertEquals(List.of("0", "2", "3", "4"), offsets("skewed --from 0 --follow --until 1h"));
+    assertEquals(List.of("0", "1", "2", "3", "4"), offsets("skewed --from 2h"));
+  }
+
+  @Test
+  public void anEmptyWindowIsRejected() {
+    assertErrors(2, "--from", run("", "consume orders --follow --until 1h"));
+    assertErrors(2, "before --until", run("", "consume orders --from 1h --until 2h"));
+    assertErrors(2, "before --until", run("", "consume orders --from 2 --until 1"));
+  }
+
+  @Test
+  public void filtersReportRecordsThatTheyCannotDecode() {
+    String lines =
+        """
+        {"key":"a","value":{"n":1}}
+        {"key":"a","value":"no JSON"}
+        {"key":"a","value_base64":"AAAAA+cC"}
+        {"key":"a","value_base64":"Ag==","headers":[{"name":"__value_schema_id","value_base64":"AAAAA+c="}]}
+        {"key_base64":"AAAAA+cC","value":{"n":2}}""";
+    run(lines, "produce opaque --format json").succeeded();
+    StockTool fields = run("", "consume opaque --where n=1 --format %o");
+    assertErrors(1, "can't be decoded: 2.", fields);
+    assertEquals("0", fields.output().strip());
+    assertErrors(1, "can't be decoded: 1.", run("", "consume opaque --key a"));
+    assertEquals(5, offsets("opaque").size());
+  }
+
+  @Test
+  public void anOpenTransactionThatEndsTheReadIsReported() throws Exception {
+    run("", "produce paid first").succeeded();
+    Map<String, Object> config = broker.clientProperties();
+    config.put("transactional.id", "payments");
+    try (var producer =
+        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      producer.send(new ProducerRecord<>("paid", "open")).get();
+      for (String options :
+          List.of("--committed --until 100", "--isolation-level read_committed -g payees")) {
+        assertErrors(0, "open transaction: paid-0 at offset 1", run("", "consume paid " + options));
+      }
+      for (String options : List.of("--committed --until 1", "--committed -n 1", "--from 0")) {
+        assertEquals(options, "", run("", "consume paid " + options).errors());
+      }
+      producer.abortTransaction();
+    }
+  }
+
+  @Test
+  public void aReplayCommitsNoAbortedOrOpenRecord() {
+    for (String state : List.of("aborted", "open")) {
+      String lines = "{'value':'good'}\n{'transaction':'%s','value':'bad'}".formatted(state);
+      StockTool replay = run(lines.replace('\'', '"'), "produce replayed --format json");
+      assertErrors(1, "Line 2 of standard input: The record is marked '" + state, replay);
+    }
+    assertErrors(1, "needs a key or a value", run("{}", "produce replayed --format json"));
+    assertEquals(List.of("good", "good"), run("", "consume replayed").lines());
+  }
+
+  @Test
   public void filtersSeeDecodedRecordsInEveryFormat() {
     register("typed-key", "\"string\"");
     register("typed-value", "{'type':'record','name':'R','fields':[{'name':'n','type':'int'}]}");
@@ -69,6 +144,7 @@ public class RecordToolsIT extends JUnitSuite {
     run("", "produce typed --encode --tombstone a").succeeded();
     assertEquals(List.of("0", "2"), offsets("typed --key a"));
     assertEquals(1, run("", "consume typed --where n=2 --format json").lines().size());
+    assertEquals(List.of("1"), offsets("typed --where n=2 --raw"));
   }
 
   @Test

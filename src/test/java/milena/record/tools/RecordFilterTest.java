@@ -31,6 +31,11 @@ public class RecordFilterTest extends JUnitSuite {
     }
 
     @Override
+    public boolean isValueDecoded() {
+      return false;
+    }
+
+    @Override
     public Header[] headers() {
       return new Header[0];
     }

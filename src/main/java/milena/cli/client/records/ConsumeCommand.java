@@ -34,6 +34,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,7 +87,7 @@ public final class ConsumeCommand extends ClientCommand {
       names = "--until",
       paramLabel = "TIME|OFFSET",
       description =
-          "Stop each partition before this offset, or before its first record from this time on. Written as in --from.")
+          "Print only records before this offset or time, written as in --from. Times then form a window: records with other timestamps are skipped.")
   private String until;
 
   @Option(
@@ -149,7 +150,7 @@ public final class ConsumeCommand extends ClientCommand {
       description = "read_committed or read_uncommitted, as in Kafka's tool.")
   private String isolationLevel;
 
-  @Option(names = "--raw", description = "Don't decode keys and values with their schemas.")
+  @Option(names = "--raw", description = "Print keys and values without decoding them.")
   private boolean raw;
 
   @Option(
@@ -162,16 +163,30 @@ public final class ConsumeCommand extends ClientCommand {
   /** Whether the group has assigned partitions to this member, possibly none. */
   private boolean hasJoined;
 
+  private StartingPoint start;
+
+  /** Null without {@code --until}. */
+  private StartingPoint last;
+
+  private RecordFilter filter;
+  private boolean readsCommitted;
+
   private final StandardOutput lines = new StandardOutput();
 
   @Override
   protected void run() {
     checkOptions();
-    ReadingEnd end = new ReadingEnd(until == null ? null : position(until), follow);
+    long nowMs = System.currentTimeMillis();
+    start = position(from != null ? from : startsAtEnd() ? "end" : "beginning", nowMs);
+    last = until == null ? null : position(until, nowMs);
+    ReadingEnd end = new ReadingEnd(start, last, follow);
+    filter = filter();
     try (OutputDecoder schemas = new OutputDecoder(registry, cluster, this::printError)) {
-      RecordFormat.Decoder decoder = raw ? RecordFormat.Decoder.NONE : schemas::toJson;
-      RecordFilter filter = filter();
-      consume(shape(decoder), record -> filter.accepts(new ConsumedRecord(record, decoder)), end);
+      RecordFormat.Decoder decoder = schemas::toJson;
+      consume(
+          shape(raw ? RecordFormat.Decoder.NONE : decoder),
+          record -> end.isInWindow(record) && filter.accepts(new ConsumedRecord(record, decoder)),
+          end);
     }
   }
 
@@ -185,6 +200,10 @@ public final class ConsumeCommand extends ClientCommand {
       throw new UsageError(
           "With --group, the group decides where to read: leave out --from, --until and --partition, or use 'milena groups reset-offsets'.");
     }
+    if (until != null && startsAtEnd()) {
+      throw new UsageError(
+          "With --follow and --until, say where to start: --from end, or an earlier place.");
+    }
     if (group != null && (key != null || !fields.isEmpty())) {
       throw new UsageError(
           "With --group, the records that --key and --where omit would be committed unread. Leave out --group.");
@@ -197,8 +216,8 @@ public final class ConsumeCommand extends ClientCommand {
     }
   }
 
-  private static StartingPoint position(String text) {
-    return StartingPoint.parse(text, System.currentTimeMillis(), ZoneId.systemDefault());
+  private static StartingPoint position(String text, long nowMs) {
+    return StartingPoint.parse(text, nowMs, ZoneId.systemDefault());
   }
 
   private RecordFilter filter() {
@@ -233,6 +252,7 @@ public final class ConsumeCommand extends ClientCommand {
     if (committed || isolationLevel != null) {
       config.put("isolation.level", committed ? "read_committed" : isolationLevel);
     }
+    readsCommitted = config.getProperty("isolation.level", "").strip().equals("read_committed");
     config.put("auto.offset.reset", startsAtEnd() ? "latest" : "earliest");
     if (group != null) {
       config.put("group.id", group);
@@ -250,8 +270,12 @@ public final class ConsumeCommand extends ClientCommand {
         read(consumer, shape, wanted, end);
       } catch (WakeupException e) {
         // Ctrl-C: the records of each earlier poll are printed and committed.
+      } catch (TimeoutException e) {
+        Set<TopicPartition> assigned = consumer.assignment();
+        throw assigned.isEmpty() ? e : Topics.explain(e, admin(), topics, assigned::contains);
       } finally {
         removeHook(onInterrupt);
+        reportUndecoded();
         lines.flush();
       }
     } finally {
@@ -307,19 +331,17 @@ public final class ConsumeCommand extends ClientCommand {
           .forEach(mine::add);
     }
     consumer.assign(mine);
-    StartingPoint point = position(from != null ? from : startsAtEnd() ? "end" : "beginning");
     try (Admin admin = cluster.admin()) {
       var ranges = OffsetQueries.ranges(admin, mine);
-      Map<TopicPartition, Long> starts = OffsetQueries.resolve(admin, point, ranges);
+      Map<TopicPartition, Long> starts = OffsetQueries.resolve(admin, start, ranges);
       starts.forEach(consumer::seek);
-      if (point instanceof StartingPoint.Offset wanted) {
+      if (start instanceof StartingPoint.Offset wanted) {
         warnIfMoved(wanted.offset(), starts);
       }
       // Milliseconds since 1970 look like an offset, and would limit nothing.
-      if (until != null
-          && !follow
-          && position(until) instanceof StartingPoint.Offset last
-          && ranges.values().stream().allMatch(range -> range.end() < last.offset())) {
+      if (!follow
+          && last instanceof StartingPoint.Offset at
+          && ranges.values().stream().allMatch(range -> range.end() < at.offset())) {
         printError("No partition reaches offset " + until + ", so --until omits nothing.");
       }
     }
@@ -346,6 +368,7 @@ public final class ConsumeCommand extends ClientCommand {
     Progress progress = new Progress(err());
     long startNs = System.nanoTime();
     do {
+      boolean hadUndecoded = filter.undecoded() > 0;
       ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
       for (TopicPartition partition : polled.partitions()) {
         for (ConsumerRecord<byte[], byte[]> record : polled.records(partition)) {
@@ -364,14 +387,37 @@ public final class ConsumeCommand extends ClientCommand {
       if (!lines.flush()) {
         break;
       }
+      if (follow && !hadUndecoded) {
+        reportUndecoded(); // the final count may never come
+      }
       if (group != null && !polled.isEmpty()) {
         consumer.commitSync();
       }
       if (group != null && progress.count() == 0) {
         requirePartitions(consumer, startNs);
       }
-    } while (progress.count() < max && !end.isReachedBy(consumer, System.currentTimeMillis()));
+    } while (progress.count() < max
+        && !end.isReachedBy(consumer, System.currentTimeMillis(), this::uncommittedEnds));
     progress.end();
+    List<String> blocked = progress.count() < max ? end.blocked(consumer) : List.of();
+    if (!blocked.isEmpty()) {
+      printWarning(
+          "Later records are omitted, because reading stopped at an open transaction: %s."
+              .formatted(Amounts.firstOf(blocked)));
+    }
+  }
+
+  private Map<TopicPartition, Long> uncommittedEnds(Set<TopicPartition> assigned) {
+    return readsCommitted ? OffsetQueries.ends(admin(), assigned) : Map.of();
+  }
+
+  private void reportUndecoded() {
+    if (filter.undecoded() > 0) {
+      printError(
+          "The filter skipped records that name a schema but can't be decoded: %s. Check --registry, or READ on the topic _schemas."
+              .formatted(Amounts.count(filter.undecoded())));
+      exitWithProblemIf(true);
+    }
   }
 
   /**

@@ -26,6 +26,11 @@ record ConsumedRecord(ConsumerRecord<byte[], byte[]> stored, RecordFormat.Decode
   }
 
   @Override
+  public boolean isValueDecoded() {
+    return decoder.toJson(stored, false).isPresent();
+  }
+
+  @Override
   public Header[] headers() {
     return stored.headers().toArray();
   }

@@ -1,9 +1,11 @@
 package milena.cli.client.records;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Json;
 import milena.record.tools.RecordContent;
@@ -53,7 +55,11 @@ interface InputRecord {
   /** Each line is a JSON object as {@code milena consume --format json} prints it. */
   static InputRecord json(List<Header> headers) {
     return line -> {
-      RecordContent record = RecordContent.of(Json.read(line, quoted(line)));
+      JsonNode node = Json.read(line, quoted(line));
+      RecordContent record = RecordContent.of(node);
+      if (Stream.of("key", "key_base64", "value", "value_base64").noneMatch(node::has)) {
+        throw new UnusableInput("A record needs a key or a value: " + quoted(line) + ".");
+      }
       List<Header> all = new ArrayList<>(headers);
       all.addAll(record.headers());
       return new RecordContent(record.timestampMs(), record.key(), record.value(), all);

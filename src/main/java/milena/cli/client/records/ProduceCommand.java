@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.function.Supplier;
+import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
@@ -174,6 +175,9 @@ public final class ProduceCommand extends ClientCommand {
         err().println("No input, nothing written.");
         err().flush();
       }
+    } catch (TimeoutException e) {
+      throw Topics.explain(
+          e, admin(), List.of(topic), each -> partition == null || partition == each.partition());
     } finally {
       // The lines before the faulty one are written: report them, so that nobody writes them
       // twice.
@@ -238,6 +242,11 @@ public final class ProduceCommand extends ClientCommand {
 
   /** The producer's first request makes the brokers create a missing topic, if they may. */
   private void checkTopic(KafkaProducer<byte[], byte[]> producer, boolean isNew) {
+    if (isNew) {
+      try (Admin admin = cluster.admin()) {
+        BrokerChecks.requireAutoCreation(admin, topic);
+      }
+    }
     int partitions;
     try {
       partitions = producer.partitionsFor(topic).size();
