@@ -4,6 +4,7 @@ import { count, number } from './format.js';
 const RECORDS_MAX = 10000;
 const BYTES_MAX = 50e6;
 export const LIMIT = `${number(RECORDS_MAX)} records or ${BYTES_MAX / 1e6} MB`;
+export const UNDECODED = 'The filter skipped records that name a schema but can’t be decoded.';
 
 const FORMATS = {
   jsonl: { type: 'application/jsonl', head: '', line: jsonLine },
@@ -25,12 +26,14 @@ export async function exportRecords(app, question, format, job) {
   const { type, head, line } = FORMATS[format];
   const lines = [];
   let size = 0;
+  let undecoded = 0;
   let waiting = [];
   let next = null;
   do {
     if (!waiting.length) {
       const page = await app.ask('topic/records', { ...question, export: true, limit: 100, next });
       ({ records: waiting, next } = page);
+      undecoded += page.undecoded;
       app.draw();
     }
     if (waiting.length) {
@@ -40,12 +43,14 @@ export async function exportRecords(app, question, format, job) {
     }
   } while ((waiting.length || next) && !job.isStopped && job.found < RECORDS_MAX && size < BYTES_MAX);
   if (!question.from) lines.reverse();
-  const isPartial = waiting.length > 0 || !!next;
-  download(`${question.name}${isPartial ? '-partial' : ''}.${format}`, [head, ...lines], type);
+  const hasMore = waiting.length > 0 || !!next;
+  const suffix = hasMore || undecoded ? '-partial' : '';
+  download(`${question.name}${suffix}.${format}`, [head, ...lines], type);
   const reason = job.isStopped ? 'You stopped the export' : `The limit is ${LIMIT}`;
   return (
     `Exported ${count(lines.length, 'record')}.` +
-    (isPartial ? ` ${reason}, so there may be more. 'milena consume' has no limit.` : '')
+    (undecoded ? ` ${UNDECODED}` : '') +
+    (hasMore ? ` ${reason}, so there may be more. 'milena consume' has no limit.` : '')
   );
 }
 
@@ -101,15 +106,34 @@ function csvLine({ partition, offset, timestamp, key, value, headers, transactio
   return [partition, offset, time, ...cells].join(',') + '\r\n';
 }
 
-/** Spreadsheets keep a cell that starts with a letter or a bracket, except for these. */
-const CONVERTED =
-  /^(true|false)\s*$|^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[\s\d.,/:-]*\d$/i;
+/** The months and weekdays in English and in the user's language. These 12 dates include all. */
+const DATE_WORDS = ['en', undefined].flatMap((locale) =>
+  Array.from({ length: 12 }, (_, month) => new Date(2001, month)).flatMap((date) =>
+    [{ month: 'long' }, { weekday: 'long' }].map((part) => date.toLocaleString(locale, part).toLowerCase()),
+  ),
+);
+const DATE_CHARS_MAX = 60;
+
+const isDateWord = (word) =>
+  /^[ap]m$/.test(word) || (word.length > 2 && DATE_WORDS.some((each) => each.startsWith(word)));
+
+/** Spreadsheets keep a cell that starts with a letter or a bracket, unless it is a boolean or a date. */
+const isConverted = (text) =>
+  !/^[\p{L}{[]/u.test(text) ||
+  /^(true|false)\s*$/i.test(text) ||
+  (text.length < DATE_CHARS_MAX &&
+    /^\p{L}.*\d/u.test(text) &&
+    text.toLowerCase().match(/\p{L}+/gu).every(isDateWord));
+
+/**
+ * A spreadsheet that expects semicolons ignores our quotes, and starts a cell after each semicolon
+ * and line break. A sign before plain words and numbers, as in a list, can't call anything there.
+ */
+const INNER_FORMULA = /([;\r\n][\t "]*)(?=[=@]|[+-](?![\p{L}\d ,.-]{0,1000}([;\r\n]|$)))/gu;
 
 /** An apostrophe keeps a formula, a number or a date as text. Null is an empty cell. */
 function cell(text) {
   if (text === null || text === undefined) return '';
-  const prefix = /^[\p{L}{[]/u.test(text) && !CONVERTED.test(text) ? '' : "'";
-  // A spreadsheet that expects semicolons starts a cell in the middle of this one.
-  const inert = text.replace(/([;\t\r\n][ "]*)(?=[=+@-])/g, "$1'");
-  return `"${prefix}${inert.replaceAll('"', '""')}"`;
+  const inert = text.replace(INNER_FORMULA, "$1'");
+  return `"${isConverted(text) ? "'" : ''}${inert.replaceAll('"', '""')}"`;
 }

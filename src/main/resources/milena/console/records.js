@@ -1,6 +1,6 @@
 // The records of a topic: the newest first, or a search that goes on while somebody looks.
 import { h } from './dom.js';
-import { LIMIT, exportRecords } from './export.js';
+import { LIMIT, UNDECODED, exportRecords } from './export.js';
 import { bytes, count, dump, indented, number, time } from './format.js';
 import { link, locked, panel, tell } from './parts.js';
 import { canCopy, entered, fill, sender } from './sender.js';
@@ -24,6 +24,7 @@ const begun = (question) => ({
   found: [],
   next: null, // tells the node where to go on; null at the end
   scanned: 0,
+  undecoded: 0,
   upTo: null, // the time that a search has reached
   total: null, // of the topic's records when the list was made
   isBusy: true,
@@ -83,6 +84,7 @@ export const records = {
           { class: list.error.status === 400 ? 'notice' : 'notice bad', role: 'alert' },
           h('p', {}, list.error.message),
         ),
+      list.undecoded > 0 && h('div', { class: 'notice', role: 'status' }, h('p', {}, UNDECODED)),
       list.found.length > 0 && [
         h(
           'div',
@@ -198,6 +200,7 @@ async function search(app, mine) {
       mine.found.sort((a, b) => order * (a.timestamp - b.timestamp));
       mine.next = answer.next;
       mine.scanned += answer.scanned;
+      mine.undecoded += answer.undecoded;
       mine.upTo = answer.upTo;
       if (mine === list) app.draw();
     } while (

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import milena.metadata.PartitionImage;
@@ -146,6 +147,15 @@ final class ConsoleApi {
       throw new HttpFailure(503, "Broker " + id + " is down.");
     }
     return id;
+  }
+
+  /** Reads a whole number, also in the forms "7" and 7.0 that scripts send. */
+  static OptionalLong wholeNumber(JsonNode field) {
+    try {
+      return OptionalLong.of(Long.parseLong(field.asText().strip().replaceFirst("\\.0*$", "")));
+    } catch (NumberFormatException e) {
+      return OptionalLong.empty();
+    }
   }
 
   static ObjectNode json(byte[] body) {

@@ -75,14 +75,11 @@ record GroupReset(boolean executed, List<Move> moves, List<String> warnings) {
 
   /** In a request, a negative time would stand for the start or the end. */
   private static long time(JsonNode body) {
-    if (!isNatural(body.path("time"))) {
+    long timeMs = ConsoleApi.wholeNumber(body.path("time")).orElse(-1);
+    if (timeMs < 0) {
       throw HttpFailure.invalid("Choose a time.");
     }
-    return body.path("time").asLong();
-  }
-
-  private static boolean isNatural(JsonNode number) {
-    return number.isIntegralNumber() && number.canConvertToLong() && number.asLong() >= 0;
+    return timeMs;
   }
 
   /**
@@ -95,27 +92,55 @@ record GroupReset(boolean executed, List<Move> moves, List<String> warnings) {
     GroupDescription group = describe(cluster, name);
     Map<TopicPartition, Long> wanted = new HashMap<>();
     for (JsonNode each : body.path("moves")) {
-      if (!each.path("partition").isInt() || !isNatural(each.path("to"))) {
-        throw HttpFailure.invalid("Each move needs a topic, a partition, and the offset in 'to'.");
-      }
-      TopicImage topic = TopicList.find(cluster, each.path("topic").asText());
-      var partition = new TopicPartition(topic.name(), each.path("partition").asInt());
-      if (partition.partition() < 0 || partition.partition() >= topic.partitions().size()) {
-        throw HttpFailure.notFound("The partition " + partition);
-      }
-      wanted.put(partition, each.path("to").asLong());
+      long to = ConsoleApi.wholeNumber(each.path("to")).orElseThrow(GroupReset::incomplete);
+      wanted.put(partition(cluster, each), to);
     }
     OffsetResetPlan plan =
         OffsetResetPlan.plan(
             group,
             committed(cluster, group),
-            ranges(BrokerQueries.offsets(cluster), wanted.keySet()),
+            limits(BrokerQueries.offsets(cluster), wanted),
             new OffsetResetPlan.At(wanted));
     if (plan.obstacle().isPresent()) {
       throw new HttpFailure(409, plan.obstacle().get());
     }
     commit(cluster, group.listing(), plan);
     return of(true, plan);
+  }
+
+  private static TopicPartition partition(ClusterAccess cluster, JsonNode move) {
+    TopicImage topic = TopicList.find(cluster, move.path("topic").asText());
+    int count = topic.partitions().size();
+    long index =
+        count == 1 && !move.hasNonNull("partition")
+            ? 0
+            : ConsoleApi.wholeNumber(move.path("partition")).orElseThrow(GroupReset::incomplete);
+    if (index < 0 || index >= count) {
+      throw HttpFailure.notFound("The partition " + topic.name() + "-" + index);
+    }
+    return new TopicPartition(topic.name(), (int) index);
+  }
+
+  private static HttpFailure incomplete() {
+    return HttpFailure.invalid("Each move needs a topic, a partition, and the offset in 'to'.");
+  }
+
+  /**
+   * A commit needs no leader, so an offset stays as it is if the ends of its log are unknown. So
+   * does a negative one, which clears the group's offset.
+   */
+  private static Map<TopicPartition, Range> limits(
+      ClusterOffsets offsets, Map<TopicPartition, Long> wanted) {
+    Map<TopicPartition, Long> starts = BrokerQueries.one(offsets.starts(wanted.keySet()));
+    Map<TopicPartition, Long> ends = BrokerQueries.one(offsets.ends(wanted.keySet()));
+    Map<TopicPartition, Range> limits = new HashMap<>();
+    wanted.forEach(
+        (each, to) ->
+            limits.put(
+                each,
+                new Range(
+                    to < 0 ? to : starts.getOrDefault(each, to), ends.getOrDefault(each, to))));
+    return limits;
   }
 
   private static GroupDescription describe(ClusterAccess cluster, String name) {

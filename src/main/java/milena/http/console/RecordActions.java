@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import milena.common.Keyed;
 import milena.metadata.PartitionImage;
@@ -79,7 +80,8 @@ final class RecordActions {
     }
     try {
       RecordContent content = RecordContent.of(body);
-      return encode != null && encode.asBoolean()
+      boolean isEmpty = content.key() == null && content.value() == null;
+      return encode != null && encode.asBoolean() && !isEmpty
           ? cluster.schemas().encode(topic, content)
           : content;
     } catch (UnusableInput e) {
@@ -88,10 +90,12 @@ final class RecordActions {
   }
 
   private static int partition(JsonNode chosen, byte[] key, int count) {
-    if (chosen.isInt()) {
-      return chosen.asInt();
-    } else if (!chosen.isMissingNode() && !chosen.isNull()) {
-      throw HttpFailure.invalid("The partition must be a number from 0 to " + (count - 1) + ".");
+    if (chosen.isContainerNode() || !chosen.asText("").isEmpty()) {
+      OptionalLong index = ConsoleApi.wholeNumber(chosen);
+      if (index.isEmpty() || index.getAsLong() != (int) index.getAsLong()) {
+        throw HttpFailure.invalid("The partition must be a number from 0 to " + (count - 1) + ".");
+      }
+      return (int) index.getAsLong();
     }
     return key == null
         ? ThreadLocalRandom.current().nextInt(count)

@@ -52,8 +52,16 @@ final class RecordSearch {
    * @param next where to go on; null at the end
    * @param scanned records read for this response
    * @param upTo the time up to which all partitions are searched; null if unknown
+   * @param undecoded see {@link RecordFilter#undecoded}; as with {@code scanned}, a record that is
+   *     read again counts again
    */
-  record Found(List<ShownRecord> records, String next, long scanned, long bytes, Long upTo) {}
+  record Found(
+      List<ShownRecord> records,
+      String next,
+      long scanned,
+      long bytes,
+      Long upTo,
+      long undecoded) {}
 
   Found search(ClusterAccess cluster, String name, Query query) {
     TopicImage topic = TopicList.find(cluster, name);
@@ -72,8 +80,9 @@ final class RecordSearch {
   private Found search(ClusterAccess cluster, TopicImage topic, Query query) {
     int limit = (int) query.number("limit", 50, 1, RECORDS_MAX);
     String from = query.text("from", "newest");
-    List<PartitionScan> scans =
-        scans(cluster, topic, query, from, matcher(cluster, topic.name(), query, limit), limit);
+    RecordFilter filter = filter(query);
+    var matcher = matcher(cluster, topic.name(), filter, limits(query, limit));
+    List<PartitionScan> scans = scans(cluster, topic, query, from, matcher, limit);
     boolean backwards = from.equals("newest");
     Comparator<PartitionScan> nearest = Comparator.comparingLong(PartitionScan::frontier);
     long began = nanos.getAsLong();
@@ -97,13 +106,11 @@ final class RecordSearch {
         break;
       }
     }
-    return respond(scans, records, backwards);
+    return respond(scans, records, backwards, filter.undecoded());
   }
 
   private PartitionScan.Matcher matcher(
-      ClusterAccess cluster, String topic, Query query, int limit) {
-    RecordFilter filter = filter(query);
-    ShownBytes.Limits limits = limits(query, limit);
+      ClusterAccess cluster, String topic, RecordFilter filter, ShownBytes.Limits limits) {
     TopicSchemas schemas = cluster.schemas();
     long began = nanos.getAsLong();
     return (partition, record, transaction) -> {
@@ -160,7 +167,7 @@ final class RecordSearch {
   }
 
   private static Found respond(
-      List<PartitionScan> scans, List<ShownRecord> records, boolean backwards) {
+      List<PartitionScan> scans, List<ShownRecord> records, boolean backwards, long undecoded) {
     String next =
         scans.stream()
             .filter(scan -> scan.next() >= 0)
@@ -181,7 +188,8 @@ final class RecordSearch {
         next.isEmpty() ? null : next,
         scans.stream().mapToLong(PartitionScan::records).sum(),
         scans.stream().mapToLong(PartitionScan::bytes).sum(),
-        upTo);
+        upTo,
+        undecoded);
   }
 
   private static List<PartitionScan> scans(

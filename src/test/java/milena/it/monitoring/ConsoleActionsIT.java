@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -233,13 +234,88 @@ public class ConsoleActionsIT extends JUnitSuite {
     String route = "topic/records?name=exact";
     for (String wrong :
         List.of(
-            "{'value':'a','partition':'0'}",
+            "{'value':'a','partition':'first'}",
+            "{'value':'a','partition':0.5}",
+            "{'item':'tea'}",
             "{'value':'a','header':{}}",
             "{'value':'a','value':'b'}")) {
       post(400, route, wrong);
     }
     post(200, route, "{'value':{'price':1.10},'headers':{'h':'1'}}");
     assertEquals(List.of("{\"price\":1.10} h=1"), consume("exact", "%v %h"));
+  }
+
+  @Test
+  public void aRecordNeedsNoKeyOrValueAndItsPartitionMayBeText() throws Exception {
+    create("bare", Map.of());
+    String route = "topic/records?name=bare";
+    for (String body :
+        List.of(
+            "{'headers':{'h':'1'}}",
+            "{}",
+            "{'partition':'0'}",
+            "{'partition':''}",
+            "{'encode':true}")) {
+      post(200, route, body);
+    }
+    post(404, route, "{'value':'a','partition':'1'}");
+    List<String> records = consume("bare", "full");
+    assertEquals(5, records.size());
+    assertTrue(records.get(0), records.get(0).endsWith("<null>  <null>  h=1"));
+  }
+
+  @Test
+  public void aResetTakesNumbersAsTextAndClearsAnOffset() throws Exception {
+    create("scripted", Map.of(), 0, 0);
+    String route = "group/reset?name=script";
+    post(200, route, "{'moves':[]}");
+    for (var each :
+        List.of(
+            Map.entry("'partition':'0','to':'1'", 1L),
+            Map.entry("'to':2.0", 2L),
+            Map.entry("'partition':0,'to':-1", -1L))) {
+      post(200, route, "{'moves':[{'topic':'scripted',%s}]}".formatted(each.getKey()));
+      var committed =
+          admin.listConsumerGroupOffsets("script").partitionsToOffsetAndMetadata().get();
+      OffsetAndMetadata offset = committed.get(new TopicPartition("scripted", 0));
+      assertEquals((long) each.getValue(), offset == null ? -1 : offset.offset());
+    }
+  }
+
+  @Test
+  public void inABrowserRecordsThatAFilterCannotDecodeAreReported() throws Exception {
+    create("opaque", Map.of());
+    post(200, "topic/records?name=opaque", "{'value_base64':'AAAAA+cC'}");
+    post(200, "topic/records?name=opaque", "{'value':{'n':1}}");
+    open(origin, "topic?name=opaque&where=n%3D1");
+    browser.await("document.querySelector('.notice')?.innerText.includes('can’t be decoded')");
+    openPanel("Export");
+    browser.download(
+        "[data-format=jsonl]", FILES.newFolder().toPath().resolve("opaque-partial.jsonl"));
+    browser.awaitText("Exported 1 record. The filter skipped");
+    screenshots("undecoded");
+  }
+
+  @Test
+  public void inABrowserCsvChangesOnlyTextThatASpreadsheetWouldConvert() throws Exception {
+    Map<String, String> cells = new LinkedHashMap<>();
+    List.of("a;-5", "list\n- item one\n- item two", "market 5", "order-17", "May the 4th")
+        .forEach(text -> cells.put(text, text));
+    List.of("Jan 5, 2020 10:00 AM", "Sunday, January 5, 2020", "SEPT2", "true")
+        .forEach(text -> cells.put(text, "'" + text));
+    cells.put("a;-5+SUM(1)", "a;'-5+SUM(1)");
+    cells.put("a\n=1", "a\n'=1");
+    create("cells", Map.of());
+    for (String text : cells.keySet()) {
+      post(200, "topic/records?name=cells", "{'value':'%s'}".formatted(text.replace("\n", "\\n")));
+    }
+    open(origin, "topic?name=cells");
+    openPanel("Export");
+    String csv =
+        browser.download("[data-format=csv]", FILES.newFolder().toPath().resolve("cells.csv"));
+    cells
+        .values()
+        .forEach(cell -> assertTrue(cell + " in " + csv, csv.contains(",\"" + cell + "\",")));
   }
 
   @Test
