@@ -32,6 +32,7 @@ public abstract class ClientCommand extends OutputCommand {
   @Override
   public final Integer call() throws Exception {
     silenceClients();
+    cluster.notices = this::printError;
     if (spec.parent().userObject() instanceof ClusterCommandGroup noun) {
       cluster.complete(noun.cluster);
     }

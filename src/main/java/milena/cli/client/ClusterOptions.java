@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
+import java.util.function.Consumer;
 import milena.common.FileErrors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -36,6 +37,9 @@ public final class ClusterOptions extends ClientOptions {
   private String found;
 
   private boolean isChecked;
+
+  /** Prints to standard error, except during completion. */
+  Consumer<String> notices = notice -> {};
 
   /** Fills in options that were given before the subcommand. */
   void complete(ClusterOptions noun) {
@@ -142,8 +146,19 @@ public final class ClusterOptions extends ClientOptions {
     if (usesTls) {
       requireStores(settings);
     }
-    // A script that gives a timeout may be waiting for a node to start.
-    new PortCheck(usesTls, hasTimeout()).require(List.of(settings.getProperty(SERVERS).split(",")));
+    new PortCheck(usesTls, this::failOrWait)
+        .require(List.of(settings.getProperty(SERVERS).split(",")));
+  }
+
+  /** A script that gives a timeout may be waiting for a node to start. */
+  private void failOrWait(String closed) {
+    if (!hasTimeout()) {
+      throw new CommandFailure(
+          closed
+              + " Check that the cluster is up and the address is right. To wait for a cluster that is starting, add --timeout SECONDS.");
+    }
+    // Kafka's tools take milliseconds, so the wait may be 1000 times the intended one.
+    notices.accept("%s Waiting up to %d seconds.".formatted(closed, timeoutSeconds()));
   }
 
   private void requireStores(Properties settings) {

@@ -30,9 +30,9 @@ import org.apache.kafka.common.utils.Utils;
  * response bytes as a size and run out of memory.
  *
  * @param usesTls whether to leave the protocol to the client's handshake
- * @param mayBeClosed whether the client is to wait for a port to open
+ * @param onClosed gets a message if all ports are closed
  */
-record PortCheck(boolean usesTls, boolean mayBeClosed) {
+record PortCheck(boolean usesTls, Consumer<String> onClosed) {
   private static final int TIMEOUT_MS = 1_000;
 
   /** How long to wait for other addresses once a broker has responded, since some may be dead. */
@@ -49,7 +49,7 @@ record PortCheck(boolean usesTls, boolean mayBeClosed) {
    * Probes all addresses in parallel. Unresponsive addresses are left to Kafka's client.
    *
    * @param addresses each as HOST:PORT
-   * @throws CommandFailure when one speaks something else, or all are closed
+   * @throws CommandFailure when one speaks something else
    */
   void require(List<String> addresses) {
     CompletableFuture<String> problem = new CompletableFuture<>();
@@ -67,7 +67,7 @@ record PortCheck(boolean usesTls, boolean mayBeClosed) {
               // The address is unreachable, which Kafka's client reports.
             } finally {
               if (open.decrementAndGet() == 0) {
-                problem.complete(closed(addresses, failures).orElse(null));
+                problem.complete(null);
               }
             }
           };
@@ -76,12 +76,12 @@ record PortCheck(boolean usesTls, boolean mayBeClosed) {
     if (!addresses.isEmpty() && problem.join() != null) {
       throw new CommandFailure(problem.join());
     }
+    closed(addresses, failures).ifPresent(onClosed);
   }
 
   /** A timeout may come from a slow network, and Kafka's client reports unknown hosts. */
-  private Optional<String> closed(List<String> addresses, Collection<IOException> failures) {
-    if (mayBeClosed
-        || failures.size() < addresses.size()
+  private static Optional<String> closed(List<String> addresses, Collection<IOException> failures) {
+    if (failures.size() < addresses.size()
         || failures.stream().anyMatch(SocketTimeoutException.class::isInstance)) {
       return Optional.empty();
     }
@@ -90,8 +90,7 @@ record PortCheck(boolean usesTls, boolean mayBeClosed) {
         .findFirst()
         .map(
             failure ->
-                ("Can't connect to %s (%s). Check that the cluster is up and the address is right."
-                        + " To wait for a cluster that is starting, add --timeout SECONDS.")
+                "Can't connect to %s (%s)."
                     .formatted(String.join(",", addresses), failure.getMessage()));
   }
 

@@ -8,11 +8,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
@@ -21,7 +27,12 @@ import milena.it.fixture.ToolProcess;
 import milena.node.FreePorts;
 import milena.node.MilenaNode;
 import milena.testing.Slow;
+import milena.testkit.MilenaCluster;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.AfterClass;
 import org.junit.Assume;
@@ -46,6 +57,7 @@ public class EverydayToolsIT extends JUnitSuite {
             .dataDir(FILES.newFolder("data").toPath())
             .config("offsets.topic.num.partitions", "1")
             .config("group.initial.rebalance.delay.ms", "0")
+            .config("auto.create.topics.enable", "false")
             .start();
     for (String topic : List.of("orders", "other")) {
       run("topics create " + topic + " -p 1").succeeded();
@@ -135,6 +147,77 @@ public class EverydayToolsIT extends JUnitSuite {
     assertSaid(run("groups delete-offsets green -t other"), 1, "no committed offsets in other");
   }
 
+  /** Kafka Streams stores its stream time there. */
+  @Test
+  public void copiedOffsetsKeepTheirMetadata() throws Exception {
+    var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(2, "AgAAAZ"));
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.bootstrapServers()))) {
+      admin.alterConsumerGroupOffsets("app", offsets).all().get();
+      run("groups copy-offsets app app-v2 --execute").succeeded();
+      assertEquals(
+          offsets, admin.listConsumerGroupOffsets("app-v2").partitionsToOffsetAndMetadata().get());
+    }
+  }
+
+  @Test
+  public void aTopicThatNoBrokerWillCreateIsReportedWithoutWaiting() {
+    assertSaid(
+        run("produce missing x"),
+        1,
+        "There is no topic missing, and auto.create.topics.enable is false");
+  }
+
+  @Test
+  public void aPartitionWithoutALeaderIsNamed() throws Exception {
+    try (MilenaCluster cluster =
+            MilenaCluster.builder()
+                .nodes(1)
+                .brokers(1)
+                .config("milena.http.listener", "127.0.0.1:0")
+                .config("milena.http.write", "true")
+                .config("offsets.topic.num.partitions", "1")
+                .config("offsets.topic.replication.factor", "1")
+                .config("group.initial.rebalance.delay.ms", "0")
+                .start();
+        Admin admin = Admin.create(cluster.clientProperties())) {
+      admin.listConsumerGroupOffsets("blue").all().get();
+      int up = cluster.coordinatorOf("blue");
+      int down = 3 - up;
+      admin
+          .createTopics(List.of(new NewTopic("split", Map.of(0, List.of(up), 1, List.of(down)))))
+          .all()
+          .get();
+      Function<String, StockTool> run =
+          command ->
+              ToolProcess.milena(
+                  "", (command + " -b " + cluster.node(up).bootstrapServers()).split(" "));
+      run.apply("groups reset-offsets blue -t split --to 0 --execute").succeeded();
+      cluster.stopNode(down);
+      for (String command :
+          List.of(
+              "consume split",
+              "consume split -g red",
+              "groups copy-offsets blue green",
+              "produce split x -p 1")) {
+        assertSaid(run.apply(command + " --timeout 2"), 1, "no leader for split-1.");
+      }
+      run.apply("consume split -p 0").succeeded();
+
+      // The console commits given offsets without their leader.
+      String origin = "http://127.0.0.1:" + cluster.node(up).httpAddress().orElseThrow().getPort();
+      HttpRequest reset =
+          HttpRequest.newBuilder(URI.create(origin + "/api/group/reset?name=blue"))
+              .header("Origin", origin)
+              .POST(
+                  BodyPublishers.ofString(
+                      "{\"moves\":[{\"topic\":\"split\",\"partition\":1,\"to\":7}]}"))
+              .build();
+      String response = HttpClient.newHttpClient().send(reset, BodyHandlers.ofString()).body();
+      var committed = admin.listConsumerGroupOffsets("blue").partitionsToOffsetAndMetadata().get();
+      assertEquals(response, 7, committed.get(new TopicPartition("split", 1)).offset());
+    }
+  }
+
   private static int lag(String group) throws IOException {
     for (JsonNode row : json("groups list")) {
       if (row.get("group").asText().equals(group)) {
@@ -185,6 +268,14 @@ public class EverydayToolsIT extends JUnitSuite {
       StockTool failed = ToolProcess.milena("", (command + " -b " + closed).split(" "));
       assertSaid(failed, 1, "Can't connect to " + closed);
     }
+  }
+
+  @Test
+  public void waitingForAClosedPortIsAnnounced() throws IOException {
+    String closed = "127.0.0.1:" + FreePorts.some(1).get(0);
+    StockTool failed = ToolProcess.milena("", "topics", "list", "-b", closed, "--timeout", "2");
+    assertSaid(failed, 1, "Waiting up to 2 seconds.");
+    assertEquals("", run("topics list --timeout 60").errors());
   }
 
   @Test

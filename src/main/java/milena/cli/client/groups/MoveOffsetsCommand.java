@@ -29,6 +29,11 @@ abstract class MoveOffsetsCommand extends OffsetsCommand {
 
   abstract OffsetResetPlan plan();
 
+  /** The metadata to commit with a partition's offset. Call it after {@link #plan}. */
+  String metadata(TopicPartition partition) {
+    return "";
+  }
+
   @Override
   protected final void run() {
     if (execute && isDryRun) {
@@ -69,7 +74,9 @@ abstract class MoveOffsetsCommand extends OffsetsCommand {
       throw new CommandFailure(plan.obstacle().get());
     }
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    plan.moves().forEach(move -> offsets.put(move.partition(), new OffsetAndMetadata(move.to())));
+    for (OffsetResetPlan.Move move : plan.moves()) {
+      offsets.put(move.partition(), new OffsetAndMetadata(move.to(), metadata(move.partition())));
+    }
     try {
       await(admin().alterConsumerGroupOffsets(group(), offsets).all());
     } catch (UnknownMemberIdException e) {

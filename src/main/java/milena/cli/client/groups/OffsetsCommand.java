@@ -17,6 +17,7 @@ import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
 import milena.common.PartitionOrder;
 import milena.lag.GroupDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Option;
 
@@ -46,10 +47,16 @@ abstract class OffsetsCommand extends ClientCommand {
   }
 
   final Map<TopicPartition, Long> committed(String group) {
+    return offsetsOf(commits(group));
+  }
+
+  final Map<TopicPartition, OffsetAndMetadata> commits(String group) {
     BrokerChecks.requireGroups(admin());
-    return await(admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-        .entrySet()
-        .stream()
+    return await(admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+  }
+
+  static Map<TopicPartition, Long> offsetsOf(Map<TopicPartition, OffsetAndMetadata> commits) {
+    return commits.entrySet().stream()
         .filter(each -> each.getValue() != null)
         .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().offset()));
   }
