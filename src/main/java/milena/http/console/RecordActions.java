@@ -80,8 +80,7 @@ final class RecordActions {
     }
     try {
       RecordContent content = RecordContent.of(body);
-      boolean isEmpty = content.key() == null && content.value() == null;
-      return encode != null && encode.asBoolean() && !isEmpty
+      return encode != null && encode.asBoolean()
           ? cluster.schemas().encode(topic, content)
           : content;
     } catch (UnusableInput e) {

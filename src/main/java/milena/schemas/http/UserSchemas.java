@@ -129,7 +129,9 @@ public final class UserSchemas implements TopicSchemas {
   public RecordContent encode(String topic, RecordContent record) {
     String subject = topic + "-value";
     RecordEncoder value =
-        latest(subject).orElseThrow(() -> HttpFailure.notFound("The subject " + subject));
+        record.value() == null
+            ? null
+            : latest(subject).orElseThrow(() -> HttpFailure.notFound("The subject " + subject));
     return new TopicEncoder(value, latest(topic + "-key"), false).encode(record);
   }
 

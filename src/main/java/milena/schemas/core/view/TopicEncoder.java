@@ -14,6 +14,7 @@ import org.apache.kafka.common.header.Header;
 /**
  * Encodes the JSON in a record with a topic's schemas, for {@code produce} and the console.
  *
+ * @param valueSchema may be null for a tombstone
  * @param keySchema empty if keys stay as they are
  * @param hasUnquotedValues whether values that are strings come without their quotes, as keys do
  */
