@@ -81,10 +81,15 @@ public final class RecordFilter {
     return undecoded;
   }
 
-  /** Confluent's serializers write the schema id into a header, or after a leading byte 0. */
+  /**
+   * Confluent's serializers write the schema id into a header, or after a leading byte 0. Ids start
+   * at 1.
+   */
   private static boolean namesSchema(ByteBuffer part, Candidate record, String header) {
     return part != null
-        && (part.remaining() > Integer.BYTES && part.get(part.position()) == 0
+        && (part.remaining() > Integer.BYTES
+                && part.get(part.position()) == 0
+                && part.getInt(part.position() + 1) > 0
             || Arrays.stream(record.headers()).anyMatch(each -> each.key().equals(header)));
   }
 

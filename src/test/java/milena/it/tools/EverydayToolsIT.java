@@ -144,6 +144,10 @@ public class EverydayToolsIT extends JUnitSuite {
     deleted.printed("Deleted the offsets of green in other-0.");
     assertEquals("Cluster: " + node.bootstrapServers(), deleted.errors().strip());
     assertEquals(List.of(8, 4), List.of(lag("blue"), lag("green")));
+    assertSaid(
+        run("groups copy-offsets green teal -t orders -t other"),
+        0,
+        "no committed offset in other-0");
     assertSaid(run("groups delete-offsets green -t other"), 1, "no committed offsets in other");
   }
 

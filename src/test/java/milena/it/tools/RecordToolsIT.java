@@ -95,13 +95,14 @@ public class RecordToolsIT extends JUnitSuite {
         {"key":"a","value":"no JSON"}
         {"key":"a","value_base64":"AAAAA+cC"}
         {"key":"a","value_base64":"Ag==","headers":[{"name":"__value_schema_id","value_base64":"AAAAA+c="}]}
-        {"key_base64":"AAAAA+cC","value":{"n":2}}""";
+        {"key_base64":"AAAAA+cC","value":{"n":2}}
+        {"key_base64":"AAAAAAAAABE=","value":"the key is a Long"}""";
     run(lines, "produce opaque --format json").succeeded();
     StockTool fields = run("", "consume opaque --where n=1 --format %o");
     assertErrors(1, "can't be decoded: 2.", fields);
     assertEquals("0", fields.output().strip());
     assertErrors(1, "can't be decoded: 1.", run("", "consume opaque --key a"));
-    assertEquals(5, offsets("opaque").size());
+    assertEquals(6, offsets("opaque").size());
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
+import milena.cli.client.Configs;
 import milena.cli.client.Confirmation;
 import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
@@ -57,6 +58,7 @@ final class UndeleteCommand extends ClientCommand {
 
   @Override
   protected void run() throws IOException {
+    configs.putAll(Configs.withoutUnits(configs));
     try (DirectBrokerClient client = new DirectBrokerClient(cluster.properties())) {
       ifAuthorized("that the brokers still have its files", () -> checkFiles(client));
       configs.put(DeletedTopic.UNDELETE, id);

@@ -15,6 +15,7 @@ import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Numbers;
 import milena.cli.client.Topics;
 import milena.cli.client.UsageError;
+import milena.common.Amounts;
 import milena.common.PartitionOrder;
 import milena.lag.GroupDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -93,18 +94,22 @@ abstract class OffsetsCommand extends ClientCommand {
    */
   final List<TopicPartition> committedPartitions(
       String group, Map<TopicPartition, Long> committed) {
-    List<TopicPartition> partitions =
+    Map<Boolean, List<TopicPartition>> byCommit =
         partitions(committed).stream()
-            .filter(committed::containsKey)
             .distinct()
             .sorted(PartitionOrder.BY_NAME)
-            .toList();
+            .collect(Collectors.partitioningBy(committed::containsKey));
+    List<TopicPartition> partitions = byCommit.get(true);
     if (partitions.isEmpty()) {
       throw new CommandFailure(
           describe(group).isUnknown()
               ? "There is no group " + group + "."
               : "Group %s has no committed offsets%s."
                   .formatted(group, topics.isEmpty() ? "" : " in " + String.join(", ", topics)));
+    } else if (!byCommit.get(false).isEmpty()) {
+      printWarning(
+          "Group %s has no committed offset in %s, so nothing changes there."
+              .formatted(group, Amounts.firstOf(byCommit.get(false))));
     }
     return partitions;
   }

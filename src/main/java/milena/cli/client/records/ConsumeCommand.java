@@ -33,6 +33,9 @@ import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
@@ -171,6 +174,9 @@ public final class ConsumeCommand extends ClientCommand {
   private RecordFilter filter;
   private boolean readsCommitted;
 
+  private long lastProgress;
+  private long progressedNs;
+
   private final StandardOutput lines = new StandardOutput();
 
   @Override
@@ -253,7 +259,7 @@ public final class ConsumeCommand extends ClientCommand {
       config.put("isolation.level", committed ? "read_committed" : isolationLevel);
     }
     readsCommitted = config.getProperty("isolation.level", "").strip().equals("read_committed");
-    config.put("auto.offset.reset", startsAtEnd() ? "latest" : "earliest");
+    config.put("auto.offset.reset", group == null ? "none" : startsAtEnd() ? "latest" : "earliest");
     if (group != null) {
       config.put("group.id", group);
     }
@@ -367,9 +373,10 @@ public final class ConsumeCommand extends ClientCommand {
       ReadingEnd end) {
     Progress progress = new Progress(err());
     long startNs = System.nanoTime();
+    progressedNs = startNs;
     do {
       boolean hadUndecoded = filter.undecoded() > 0;
-      ConsumerRecords<byte[], byte[]> polled = consumer.poll(POLL);
+      ConsumerRecords<byte[], byte[]> polled = poll(consumer);
       for (TopicPartition partition : polled.partitions()) {
         for (ConsumerRecord<byte[], byte[]> record : polled.records(partition)) {
           if (progress.count() >= max || end.excludes(record)) {
@@ -396,6 +403,9 @@ public final class ConsumeCommand extends ClientCommand {
       if (group != null && progress.count() == 0) {
         requirePartitions(consumer, startNs);
       }
+      if (!follow) {
+        requireProgress(consumer, end.progressOf(consumer), polled.isEmpty());
+      }
     } while (progress.count() < max
         && !end.isReachedBy(consumer, System.currentTimeMillis(), this::uncommittedEnds));
     progress.end();
@@ -404,6 +414,36 @@ public final class ConsumeCommand extends ClientCommand {
       printWarning(
           "Later records are omitted, because reading stopped at an open transaction: %s."
               .formatted(Amounts.firstOf(blocked)));
+    }
+  }
+
+  private ConsumerRecords<byte[], byte[]> poll(KafkaConsumer<byte[], byte[]> consumer) {
+    try {
+      return consumer.poll(POLL);
+    } catch (OffsetOutOfRangeException e) {
+      Map<TopicPartition, OffsetAndMetadata> diverged =
+          e instanceof LogTruncationException truncated ? truncated.divergentOffsets() : Map.of();
+      consumer.seekToBeginning(e.partitions());
+      diverged.forEach(consumer::seek);
+      e.offsetOutOfRangePartitions()
+          .forEach(
+              (partition, offset) ->
+                  printWarning(
+                      "Records of %s were removed during the read. It goes on at offset %d instead of %d."
+                          .formatted(partition, consumer.position(partition), offset)));
+      return ConsumerRecords.empty();
+    }
+  }
+
+  /** Kafka's consumer would wait for ever for a leader that has died. */
+  private void requireProgress(KafkaConsumer<?, ?> consumer, long progress, boolean isIdle) {
+    long nowNs = System.nanoTime();
+    if (progress != lastProgress || consumer.assignment().isEmpty()) {
+      lastProgress = progress;
+      progressedNs = nowNs;
+    } else if (isIdle
+        && nowNs - progressedNs > TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds())) {
+      throw new TimeoutException("The read has stopped before the end.");
     }
   }
 

@@ -79,13 +79,20 @@ final class ReadingEnd {
                         >= Math.min(untilOffset, ends.getOrDefault(each, NEVER)));
   }
 
+  /** A number that changes whenever the consumer comes closer to the end offsets. */
+  long progressOf(Consumer<?, ?> consumer) {
+    return consumer.assignment().stream()
+        .mapToLong(each -> Math.min(consumer.position(each), ends.getOrDefault(each, NEVER)))
+        .sum();
+  }
+
   /** Names the partitions that were read up to an open transaction, and not to their end. */
   List<String> blocked(Consumer<?, ?> consumer) {
     return consumer.assignment().stream()
         .filter(highWatermarks::containsKey)
         .filter(each -> consumer.position(each) >= ends.get(each))
         .filter(each -> consumer.position(each) < Math.min(untilOffset, highWatermarks.get(each)))
-        .map(each -> each + " at offset " + consumer.position(each))
+        .map(each -> each + " at offset " + ends.get(each))
         .sorted()
         .toList();
   }
