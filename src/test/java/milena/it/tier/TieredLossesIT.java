@@ -111,7 +111,9 @@ public class TieredLossesIT extends JUnitSuite {
     topic.keepOnDisk(50, 400);
 
     String described = milena("topics", "describe", topic.name()).output();
-    assertTrue(described, described.matches("(?s).* 300 +50 +GAP: offsets 100 to 199 .*"));
+    assertTrue(
+        described,
+        described.matches("(?s).* 300 +50 +0 +450 +[0-9.]+ kB +GAP: offsets 100 to 199 .*"));
     String command = "topics skip-gap " + topic.name() + " --partition 0 --offsets 100-199";
     String health = milena("cluster", "health").output();
     assertTrue(health, health.replaceAll("\\s+", " ").contains(command));
