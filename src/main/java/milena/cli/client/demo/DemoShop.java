@@ -25,7 +25,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  */
 public final class DemoShop {
   public static final String TOPIC = "demo-orders";
-  public static final String HEALTHY_GROUP = "demo-billing";
+  private static final String HEALTHY_GROUP = "demo-billing";
   public static final String SLOW_GROUP = "demo-shipping";
 
   private static final long ORDER_INTERVAL_MS = 25;

@@ -423,7 +423,11 @@ public final class ConsumeCommand extends ClientCommand {
     } catch (OffsetOutOfRangeException e) {
       Map<TopicPartition, OffsetAndMetadata> diverged =
           e instanceof LogTruncationException truncated ? truncated.divergentOffsets() : Map.of();
-      consumer.seekToBeginning(e.partitions());
+      if (startsAtEnd()) {
+        consumer.seekToEnd(e.partitions());
+      } else {
+        consumer.seekToBeginning(e.partitions());
+      }
       diverged.forEach(consumer::seek);
       e.offsetOutOfRangePartitions()
           .forEach(
