@@ -15,7 +15,6 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Option;
 
 /**
@@ -193,6 +192,6 @@ public final class ClusterOptions extends ClientOptions {
     if (!acks.equals("all") && !acks.equals("-1")) {
       config.put("enable.idempotence", "false");
     }
-    return new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
+    return new TimeLimitedProducer(config);
   }
 }

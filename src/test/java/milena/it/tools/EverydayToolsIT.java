@@ -222,6 +222,19 @@ public class EverydayToolsIT extends JUnitSuite {
     }
   }
 
+  @Test
+  public void producingEndsWhenNoControllerGivesOutProducerIds() throws Exception {
+    try (MilenaCluster cluster = MilenaCluster.builder().nodes(1).brokers(1).start();
+        Admin admin = Admin.create(cluster.clientProperties())) {
+      admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(2))))).all().get();
+      String rest = " --timeout 2 -b " + cluster.node(2).bootstrapServers();
+      ToolProcess.milena("", ("produce alone x --acks 1" + rest).split(" ")).succeeded();
+      cluster.stopNode(1);
+      assertSaid(
+          ToolProcess.milena("", ("produce alone y" + rest).split(" ")), 1, "no producer id");
+    }
+  }
+
   private static int lag(String group) throws IOException {
     for (JsonNode row : json("groups list")) {
       if (row.get("group").asText().equals(group)) {
