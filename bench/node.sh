@@ -13,9 +13,9 @@ heap=${HEAP:-1g}
 nodes=${NODES:-1}
 rounds=${ROUNDS:-3}
 declare -A port=([milena]=${MILENA_PORT:-29092} [kafka]=${KAFKA_PORT:-29192} [zgc]=${ZGC_PORT:-29292}
-  [earlier]=${EARLIER_PORT:-29392})
+  [earlier]=${EARLIER_PORT:-29392} [relay]=${RELAY_PORT:-29492})
 # The process of each SYSTEM-NODE, and all processes of each SYSTEM with blanks between them.
-declare -A process=() pid=([milena]="" [kafka]="" [zgc]="" [earlier]="")
+declare -A process=() pid=([milena]="" [kafka]="" [zgc]="" [earlier]="" [relay]="")
 mkdir -p "$work"
 
 # Building and running the brokers and clients.
@@ -204,6 +204,8 @@ launch() { # SYSTEM NODE...
     case $1 in
       milena | zgc) command=(env "MILENA_HEAP=$heap" "MILENA_OPTS=$options" "$home/bin/milena" start --config "$config") ;;
       earlier) command=(env "MILENA_HEAP=$heap" "$EARLIER/bin/milena" start --config "$config") ;;
+      relay) command=("$work/relay" "$work/data-relay/$node" $((port[relay] + 10 * (node - 1)))
+        $((port[relay] + 10 * (node % 3))) $((port[relay] + 10 * ((node + 1) % 3)))) ;;
       # As bin/kafka-server-start.sh runs it.
       kafka) command=(java "-Xmx$heap" "-Xms$heap" -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20
         -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true
@@ -235,7 +237,7 @@ drop() { # SYSTEM: its processes and its data
   rm -rf "$work/data-$1"
 }
 clean_up() {
-  drop milena; drop kafka; drop zgc; drop earlier
+  drop milena; drop kafka; drop zgc; drop earlier; drop relay
   free_pages
 }
 trap clean_up EXIT

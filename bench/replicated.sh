@@ -13,7 +13,7 @@ more() { echo log.segment.delete.delay.ms=100; }
 run_round() { # SYSTEM ROW: leaves its figures in $fields
   sleep 0.5
   [[ -n ${WARMING:-} || ! $2 =~ peak|zstd|reassign ]] || warm_pages $((seconds * 400))
-  tell_clients "$(address "$1") $2 $seconds ${pid[$1]}"
+  tell_clients "$1 $(address "$1") $2 $seconds ${pid[$1]}"
   while fields=$(clients_answer 400) && [[ $fields = [1-3] ]]; do
     stop TERM "$1" "$fields"
     launch "$1" "$fields"
@@ -37,6 +37,18 @@ warm_up() { # SYSTEM ROW
   record "$1" "$2" "\"warm_up_s\":$((SECONDS - began))"
 }
 
+relay_up() {
+  cc -O2 -Wall -Wextra -Werror -o "$work/relay" "$here/relay.c"
+  mkdir -p "$work"/data-relay/{1,2,3}
+  launch relay 1 2 3
+}
+
+new_cluster() { # SYSTEM
+  up "$1"
+  seconds=10 run_round "$1" fleet-new
+  drop "$1"
+}
+
 cold_fail_over() { fail_over "$@"; sleep 4; }
 
 row() { # ROW
@@ -53,6 +65,17 @@ row() { # ROW
         both "$round" cold_fail_over kill-leader
         both "$round" cold_fail_over kill-controller
       done
+      ;;
+    fleet-new)
+      clean_up
+      repeat new_cluster
+      ;;
+    fleet-*)
+      both 1 up
+      both 1 warm_up "$1"
+      relay_up
+      SYSTEMS="${SYSTEMS:-kafka milena} relay" repeat run_round "$1"
+      drop relay
       ;;
     idle) both 1 up; IDLE=$((seconds * 2)) repeat idle idle ;;
     restart)
@@ -73,6 +96,7 @@ rows=("$@")
 [ $# -gt 0 ] || rows=(peak zstd plain-peak fsync-peak plain-2000 fsync-2000 reassign idle wide-2000 fsync-wide-2000 restart failover start)
 [[ -n ${EARLIER:-} || ! " ${rows[*]} " =~ \ (failover|start)\  ]] || fail "Set EARLIER to a built checkout of release 0.3."
 unset JAVA_HOME
+ulimit -n "$(ulimit -Hn)"
 prepare
 nodes=1 record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" \
   date "$(date +%F)" cores "$(nproc)" seconds "$seconds" warm "$warm")\"rounds\":$rounds"

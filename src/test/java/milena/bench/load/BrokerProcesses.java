@@ -3,6 +3,8 @@ package milena.bench.load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.concurrent.Callable;
 
 /**
  * This record reads the resource usage of one or more broker processes from Linux.
@@ -66,5 +68,27 @@ record BrokerProcesses(String pids) {
       }
     }
     throw new IOException(file + " has no " + name);
+  }
+
+  /**
+   * Returns JSON fields with the throughput and CPU time of some work.
+   *
+   * @param work returns its number of records
+   */
+  String cost(Callable<Integer> work) throws Exception {
+    BrokerProcesses client = new BrokerProcesses("self");
+    double compilerBefore = compilerCpu();
+    double cpuBefore = cpu();
+    double clientBefore = client.cpu();
+    long startNanos = System.nanoTime();
+    int records = work.call();
+    double cpuSeconds = cpu() - cpuBefore;
+    return String.format(
+        Locale.ROOT,
+        "\"records_per_s\":%.0f,\"cpu_ns_per_record\":%.0f,\"client_ns_per_record\":%.0f,\"compiler_percent\":%.0f",
+        records * 1e9 / (System.nanoTime() - startNanos),
+        cpuSeconds * 1e9 / records,
+        (client.cpu() - clientBefore) * 1e9 / records,
+        (compilerCpu() - compilerBefore) * 100 / cpuSeconds);
   }
 }

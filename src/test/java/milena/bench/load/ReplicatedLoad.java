@@ -2,12 +2,10 @@ package milena.bench.load;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Scanner;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,10 +22,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.IntegerSerializer;
 
 /**
- * Runs one stock producer with keyed records of 1 KiB against three brokers. One JVM runs all
- * rounds, and prints JSON fields for each line of its input.
+ * Runs one stock producer with keyed records of 1 KiB, or a {@link FleetLoad}, against three
+ * brokers. One JVM runs all rounds, and prints JSON fields for each line of its input.
  *
- * <pre>SERVERS ROW SECONDS PIDS...</pre>
+ * <pre>SYSTEM SERVERS ROW SECONDS PIDS...</pre>
  */
 public final class ReplicatedLoad {
   private static final List<Integer> BROKERS = List.of(1, 2, 3);
@@ -54,10 +52,15 @@ public final class ReplicatedLoad {
   public static void main(String[] args) throws Exception {
     SteadyLoad.exitOnFailure();
     for (int round = 0; INPUT.hasNext(); round++) {
+      String system = INPUT.next();
       String servers = INPUT.next();
       String row = INPUT.next();
       int seconds = INPUT.nextInt();
       BrokerProcesses brokers = new BrokerProcesses(INPUT.nextLine());
+      if (row.startsWith("fleet-")) {
+        System.out.println(FleetLoad.measure(system, servers, row, seconds, brokers));
+        continue;
+      }
       Map<String, Object> config =
           Map.of(
               "bootstrap.servers",
@@ -107,7 +110,8 @@ public final class ReplicatedLoad {
         topic.startsWith("fsync") ? Map.of("flush.messages", "1") : Map.of();
     open(new NewTopic(topic, partitions, (short) 3).configs(config), 3);
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    return cost(() -> send(rate, sent -> System.nanoTime() < endNanos)) + latencies.fields("");
+    return brokers.cost(() -> send(rate, sent -> System.nanoTime() < endNanos))
+        + latencies.fields("");
   }
 
   /** Takes one partition from one replica to three, without a throttle. */
@@ -115,7 +119,7 @@ public final class ReplicatedLoad {
     open(new NewTopic(topic, Map.of(0, List.of(1))).configs(Map.of("min.insync.replicas", "1")), 1);
     send(UNLIMITED, sent -> sent < REASSIGNED_RECORDS);
     var target = Optional.of(new NewPartitionReassignment(BROKERS));
-    return cost(
+    return brokers.cost(
         () -> {
           admin
               .alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), target))
@@ -171,22 +175,5 @@ public final class ReplicatedLoad {
     }
     producer.flush();
     return latencies.count();
-  }
-
-  private String cost(Callable<Integer> work) throws Exception {
-    BrokerProcesses client = new BrokerProcesses("self");
-    double compilerBefore = brokers.compilerCpu();
-    double cpuBefore = brokers.cpu();
-    double clientBefore = client.cpu();
-    long startNanos = System.nanoTime();
-    int records = work.call();
-    double cpuSeconds = brokers.cpu() - cpuBefore;
-    return String.format(
-        Locale.ROOT,
-        "\"records_per_s\":%.0f,\"cpu_ns_per_record\":%.0f,\"client_ns_per_record\":%.0f,\"compiler_percent\":%.0f",
-        records * 1e9 / (System.nanoTime() - startNanos),
-        cpuSeconds * 1e9 / records,
-        (client.cpu() - clientBefore) * 1e9 / records,
-        (brokers.compilerCpu() - compilerBefore) * 100 / cpuSeconds);
   }
 }
