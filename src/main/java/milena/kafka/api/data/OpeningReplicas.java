@@ -15,9 +15,8 @@ import milena.metadata.TopicImage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Queues appends to replicas that this node leads but has not opened yet, as after the creation of
- * a thousand partitions, so that producers need not retry. The queue is bounded by the memory for
- * requests.
+ * Queues appends to replicas that this node leads, but that have not opened or taken that role yet,
+ * so that producers need not back off and retry. The queue is bounded by the memory for requests.
  */
 public final class OpeningReplicas {
   /** The longest wait; then the producer gets NOT_LEADER_OR_FOLLOWER, as in Kafka. */
@@ -29,7 +28,7 @@ public final class OpeningReplicas {
       new ConcurrentHashMap<>();
 
   /** A queued append, which either reaches its replica or expires. */
-  private record Queued(Append append, AtomicBoolean settled) {}
+  private record Queued(Append append, int leaderEpoch, AtomicBoolean settled) {}
 
   OpeningReplicas(int nodeId, PartitionRegistry registry) {
     this.nodeId = nodeId;
@@ -37,27 +36,40 @@ public final class OpeningReplicas {
     registry.onEnter(this::opened);
   }
 
-  /** Whether this node is about to open the partition's replica as its leader. */
+  /** Whether the metadata names this node as the partition's leader. */
   boolean expects(TopicImage topic, int partition) {
     PartitionImage image = topic == null ? null : topic.partition(partition);
     return image != null && image.leader() == nodeId;
   }
 
-  /** Whether appends are queued, which later ones must not overtake. */
-  boolean isQueueing() {
-    return !queued.isEmpty();
+  private static boolean isReady(PartitionHandle handle, int leaderEpoch) {
+    return handle != null && (handle.view().leaderEpoch() >= leaderEpoch || handle.isOffline());
   }
 
   /**
-   * Sends the append when the replica is open, after earlier ones, or rejects it on the executor.
+   * Sends the append after earlier ones, once the replica has the role that this image of its topic
+   * gives it. Rejects it on the executor if that takes too long.
+   *
+   * @param found null if the replica was not open
    */
-  void append(TopicIdPartition id, Append append, ScheduledExecutorService executor) {
-    Queued one = new Queued(append, new AtomicBoolean());
+  void append(
+      TopicImage topic,
+      int partition,
+      PartitionHandle found,
+      Append append,
+      ScheduledExecutorService executor) {
+    int leaderEpoch = expects(topic, partition) ? topic.partition(partition).leaderEpoch() : -1;
+    if (isReady(found, leaderEpoch) && queued.isEmpty()) {
+      found.replica().tell(append);
+      return;
+    }
+    TopicIdPartition id = new TopicIdPartition(topic.id(), partition);
+    Queued one = new Queued(append, leaderEpoch, new AtomicBoolean());
     queued.compute(
         id,
         (key, others) -> {
           PartitionHandle handle = others == null ? registry.find(id) : null;
-          if (handle != null) {
+          if (isReady(handle, leaderEpoch)) {
             one.settled.set(true);
             handle.replica().tell(append);
             return null;
@@ -93,6 +105,9 @@ public final class OpeningReplicas {
     queued.computeIfPresent(
         handle.id(),
         (key, all) -> {
+          if (!isReady(handle, all.get(0).leaderEpoch)) {
+            return all;
+          }
           for (Queued one : all) {
             if (one.settled.compareAndSet(false, true)) {
               handle.replica().tell(one.append);

@@ -9,6 +9,7 @@ import milena.common.Keyed;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestContext;
 import milena.metadata.ClusterImage;
+import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.record.BatchValidator.InvalidRecord;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -37,18 +38,17 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
   private final RequestContext context;
   private final short acks;
   private final ProduceResponseData response = new ProduceResponseData();
-  private final ClusterImage image;
+  private final ImageSource images;
 
   /** The parts without a response, and one more until {@link #allSent}. */
   private final AtomicInteger missing = new AtomicInteger(1);
 
   private volatile Errors anyError = Errors.NONE;
 
-  ProduceCall(RequestContext context, short acks, ClusterImage image) {
-
+  ProduceCall(RequestContext context, short acks, ImageSource images) {
     this.context = context;
     this.acks = acks;
-    this.image = image;
+    this.images = images;
   }
 
   /** Adds a topic to the response. */
@@ -99,6 +99,8 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
     if (context.apiVersion() < LEADER_HINTS_SINCE_VERSION) {
       return;
     }
+    // The leader may have changed while the request waited for the followers.
+    ClusterImage image = images.current();
     for (var topicResponse : response.responses()) {
       for (var part : topicResponse.partitionResponses()) {
         if (part.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code()) {

@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
-import milena.common.TopicIdPartition;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -69,7 +68,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         TransactionalAppends.of(context, request, verifier, transactions);
     Errors rejection = transaction == null ? Errors.NONE : transaction.rejection();
     ClusterImage image = partitions.image();
-    ProduceCall call = new ProduceCall(context, request.acks(), image);
+    ProduceCall call = new ProduceCall(context, request.acks(), partitions.images());
     long deadlineNanos =
         context.receivedNanos() + TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.timeoutMs()));
     for (TopicProduceData data : request.topicData()) {
@@ -92,7 +91,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         context.body().retain();
         Append append =
             new Append(records, request.acks(), AppendOrigin.CLIENT, -1, deadlineNanos, part);
-        Consumer<Append> replica = valid -> send(context, topic, index, handle, valid);
+        Consumer<Append> replica =
+            valid -> opening.append(topic, index, handle, valid, context.connection().eventLoop());
         if (isChecked) {
           replica = checks.before(replica, context, image, new TopicPartition(topic.name(), index));
         }
@@ -107,16 +107,6 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
       transaction.send();
     }
     return call.allSent();
-  }
-
-  private void send(
-      RequestContext context, TopicImage topic, int index, PartitionHandle handle, Append append) {
-    if (handle != null && !opening.isQueueing()) {
-      handle.replica().tell(append);
-    } else {
-      opening.append(
-          new TopicIdPartition(topic.id(), index), append, context.connection().eventLoop());
-    }
   }
 
   /**

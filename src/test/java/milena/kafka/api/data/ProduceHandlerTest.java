@@ -19,6 +19,9 @@ import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
+import milena.metadata.PartitionImage;
+import milena.metadata.PartitionImage.Reassignment;
+import milena.metadata.TopicEvent;
 import milena.record.BatchBuilder;
 import milena.record.BatchValidator.InvalidRecord;
 import org.apache.kafka.common.Uuid;
@@ -208,7 +211,7 @@ public class ProduceHandlerTest extends JUnitSuite {
     var other = produceAtLeader(topic("t", 2));
     assertFalse(one.isDone());
     assertEquals(2, holds.get());
-    FilePartition third = topics.host("t", 2);
+    FilePartition third = topics.host("t", 2).leads(true, 3).in(topics.registry());
     appended(third, 3);
     appended(third, 4);
     assertEquals(3, part(one, 2).baseOffset());
@@ -225,8 +228,32 @@ public class ProduceHandlerTest extends JUnitSuite {
     loop.runScheduledPendingTasks();
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER.code(), part(response, 2).errorCode());
     assertEquals(0, holds.get());
-    FilePartition third = topics.host("t", 2);
+    FilePartition third = topics.host("t", 2).leads(true, 3).in(topics.registry());
     assertFalse(third.inbox.hasMessages());
+  }
+
+  @Test
+  public void appendsWaitForAnElectedReplicaThatStillFollows() throws Exception {
+    first.leads(false, 2);
+    var response = produceAtLeader(topic("t", 0));
+    first.in(topics.registry()); // it has applied an older decision
+    assertFalse(first.inbox.hasMessages());
+    first.leads(true, 3).in(topics.registry());
+    appended(first, 8);
+    assertEquals(8, part(response, 0).baseOffset());
+  }
+
+  @Test
+  public void anAppendThatOutlastsItsLeaderNamesTheSuccessor() throws Exception {
+    var response = produceAtLeader(topic("t", 0));
+    PartitionImage led = topics.partitions().image().partition(first.id());
+    PartitionImage moved =
+        new PartitionImage(
+            List.of(7), led.directories(), List.of(7), List.of(), -1, 7, 4, 1, Reassignment.NONE);
+    topics.apply(new TopicEvent.PartitionChanged(first.id(), moved));
+    append(first).reject(Errors.NOT_LEADER_OR_FOLLOWER);
+    assertEquals(7, part(response, 0).currentLeader().leaderId());
+    assertEquals(4, part(response, 0).currentLeader().leaderEpoch());
   }
 
   private CompletableFuture<ProduceResponseData> produceAtLeader(TopicProduceData... data) {

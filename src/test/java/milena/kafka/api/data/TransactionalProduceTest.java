@@ -78,7 +78,7 @@ public class TransactionalProduceTest extends JUnitSuite {
   @Before
   public void host() {
     topics.topic("t", 2);
-    partition = topics.host("t", 0).guardedBy(guard);
+    partition = topics.host("t", 0).leads(true, 3).guardedBy(guard);
   }
 
   @After
