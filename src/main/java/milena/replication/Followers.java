@@ -133,9 +133,9 @@ final class Followers {
         .toList();
   }
 
-  boolean haveAll(long leaderEnd) {
-    for (FollowerProgress follower : followers.values()) {
-      if (follower.end() < leaderEnd) {
+  boolean haveAll(Set<Integer> members, long leaderEnd) {
+    for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
+      if (follower.getValue().end() < leaderEnd && members.contains(follower.getKey())) {
         return false;
       }
     }
@@ -171,6 +171,7 @@ final class Followers {
       if (!members.contains(follower.getKey())
           && follower.getValue().end() >= offset
           && follower.getValue().mayPropose(nowMs)
+          && brokers.mayJoin(follower.getKey(), follower.getValue().brokerEpoch())
           && !brokers.isExcluded(follower.getKey(), members)) {
         return Optional.of(follower.getKey());
       }

@@ -301,12 +301,13 @@ public final class LeaderState {
   }
 
   /**
-   * Whether there is nothing to check periodically: all replicas are in sync and have all records.
+   * Whether there is nothing to check periodically, as long as the replicas outside the ISR are
+   * down.
    */
   public boolean isQuiet() {
     return !inSync.isPending()
-        && inSync.committed().size() == replicas.size()
-        && followers.haveAll(logEnd);
+        && highWatermark == logEnd
+        && followers.haveAll(inSync.committed(), logEnd);
   }
 
   /**

@@ -17,21 +17,26 @@ import org.scalatestplus.junit.JUnitSuite;
 public class InSyncProposalsTest extends JUnitSuite {
   private static final long LAG = 30_000;
 
-  private static LeaderState leader(Integer... inSync) {
+  private boolean areUp = true;
+  private final FollowerBrokers brokers =
+      new FollowerBrokers() {
+        @Override
+        public boolean isAlive(int broker) {
+          return areUp;
+        }
+
+        @Override
+        public boolean mayJoin(int broker, long brokerEpoch) {
+          return areUp && brokerEpoch == 20 + broker;
+        }
+      };
+
+  private LeaderState leader(Integer... inSync) {
     ReplicaMembership members =
         new ReplicaMembership(7, List.of(1, 2, 3), 0, List.of(inSync), false);
     LeaderState leader =
         new LeaderState(
-            1,
-            LeaderStateTest.NOT_FOUR,
-            4,
-            members,
-            new LeaderState.Limits(1, LAG),
-            10,
-            10,
-            10,
-            0,
-            null);
+            1, brokers, 4, members, new LeaderState.Limits(1, LAG), 10, 10, 10, 0, null);
     for (int follower : inSync) {
       leader.onFollowerFetched(follower, 20 + follower, 10, 0);
     }
@@ -58,9 +63,29 @@ public class InSyncProposalsTest extends JUnitSuite {
     LeaderState leader = leader(1, 2);
     leader.onFollowerFetched(3, 23, 10, 6);
     leader.propose(6);
+    areUp = false; // the controller may accept it all the same
     leader.onOwnLog(12, 12, 7);
     assertFalse(leader.onFollowerFetched(2, 22, 12, 8));
     assertTrue(leader.onFollowerFetched(3, 23, 12, 9));
+  }
+
+  @Test
+  public void doesNotProposeThePositionOfABrokersEarlierRun() {
+    LeaderState leader = leader(1, 2);
+    leader.onFollowerFetched(3, 13, 10, 6);
+    assertEquals(Optional.empty(), leader.propose(6));
+  }
+
+  @Test
+  public void checksContinueWhileTheHighWatermarkWaitsForAFollowerThatMayDie() {
+    LeaderState leader = leader(1, 2);
+    leader.onFollowerFetched(3, 23, 10, 6);
+    leader.onOwnLog(12, 12, 7);
+    leader.onFollowerFetched(2, 22, 12, 8);
+    areUp = false;
+    assertFalse(leader.isQuiet());
+    assertTrue(leader.onTime(9));
+    assertTrue(leader.isQuiet());
   }
 
   @Test
@@ -149,20 +174,11 @@ public class InSyncProposalsTest extends JUnitSuite {
     assertEquals(Set.of(1), reopened(before, 5, 8).inSync().maximal());
   }
 
-  private static LeaderState reopened(LeaderState before, int leaderEpoch, int partitionEpoch) {
+  private LeaderState reopened(LeaderState before, int leaderEpoch, int partitionEpoch) {
     ReplicaMembership members =
         new ReplicaMembership(partitionEpoch, List.of(1, 2, 3), 0, List.of(1), false);
     return new LeaderState(
-        1,
-        LeaderStateTest.NOT_FOUR,
-        leaderEpoch,
-        members,
-        new LeaderState.Limits(1, LAG),
-        12,
-        12,
-        10,
-        7,
-        before);
+        1, brokers, leaderEpoch, members, new LeaderState.Limits(1, LAG), 12, 12, 10, 7, before);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -15,7 +16,7 @@ public class LeaderStateTest extends JUnitSuite {
   private static final long LAG = 30_000;
 
   /** Brokers 1 to 3 are alive with broker epoch 7; broker 4 is not. */
-  static final FollowerBrokers NOT_FOUR =
+  private static final FollowerBrokers NOT_FOUR =
       new FollowerBrokers() {
         @Override
         public boolean isAlive(int broker) {
@@ -184,6 +185,22 @@ public class LeaderStateTest extends JUnitSuite {
   }
 
   @Test
+  public void aFollowerWhoseBrokerIsDownIsNeitherProposedNorChecked() {
+    List<Integer> replicas = List.of(1, 2, 4);
+    LeaderState leader =
+        leader(4, new ReplicaMembership(0, replicas, 0, replicas, false), 2, 10, 0);
+    leader.onFollowerFetched(2, 7, 10, NOW);
+    leader.onFollowerFetched(4, 7, 10, NOW);
+    leader.onDecided(new ReplicaMembership(1, replicas, 0, List.of(1, 2), false), NOW);
+    assertEquals(Optional.empty(), leader.propose(NOW));
+    leader.onOwnLog(11, 11, NOW);
+    assertFalse(leader.isQuiet());
+    leader.onFollowerFetched(2, 7, 11, NOW);
+    assertEquals(11, leader.highWatermark());
+    assertTrue(leader.isQuiet());
+  }
+
+  @Test
   public void theHighWatermarkNeverGoesBack() {
     LeaderState leader =
         leader(4, new ReplicaMembership(0, List.of(1, 2), 0, List.of(1, 2), false), 1, 10, 7);
@@ -231,8 +248,8 @@ public class LeaderStateTest extends JUnitSuite {
   public void remembersAFetchBeforeTheFollowerIsKnown() {
     LeaderState leader =
         leader(4, new ReplicaMembership(7, List.of(1, 2), 0, List.of(1, 2), false), 1, 0, 0);
-    leader.onFollowerFetched(3, 9, 0, NOW);
-    leader.onFollowerLogStart(3, 9, 0);
+    leader.onFollowerFetched(3, 7, 0, NOW);
+    leader.onFollowerLogStart(3, 7, 0);
     assertTrue(leader.propose(NOW).isEmpty());
     leader.onDecided(new ReplicaMembership(8, List.of(1, 2, 3), 0, List.of(1, 2), false), NOW);
     assertEquals(Set.of(1, 2, 3), leader.propose(NOW).orElseThrow().inSync().keySet());

@@ -141,6 +141,7 @@ final class LeaderRole extends ReplicaRole {
 
     this.pending = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
     this.deletions = new RecordDeletions(log, state);
+    showOutOfSync();
     if (safeEnd < end) {
       log.makeDurable();
     }
@@ -187,12 +188,18 @@ final class LeaderRole extends ReplicaRole {
     }
     logIsrChange(decided);
     image = decided;
+    showOutOfSync();
     int change = image.isr().size() - state.inSync().committed().size();
     state.onDecided(members(), host.nowMs());
     if (change != 0) {
       counter.one(change < 0 ? ReplicaCount.ISR_SHRINKS : ReplicaCount.ISR_EXPANDS);
     }
     return true;
+  }
+
+  private void showOutOfSync() {
+    handle.outOfSync =
+        List.copyOf(image.replicas().stream().filter(id -> !image.isr().contains(id)).toList());
   }
 
   private void logIsrChange(PartitionImage decided) {
@@ -248,6 +255,7 @@ final class LeaderRole extends ReplicaRole {
   @Override
   ReplicaRole resign(Errors error) {
     ReplicaRole none = super.resign(error);
+    handle.outOfSync = List.of();
     pending.resign(error);
     deletions.resign(error);
     tier.resign();

@@ -45,7 +45,7 @@ public interface PartitionHandle {
     return false;
   }
 
-  /** Whether this leader believes that a follower lacks records or is out of sync. */
+  /** Whether this leader believes that a follower lacks records, or is up and out of sync. */
   default boolean awaitsFollowers() {
     return view().highWatermark() < view().log().logEndOffset();
   }

@@ -1,6 +1,7 @@
 package milena.broker.partition;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.common.TopicIdPartition;
 import milena.log.LogView;
 import milena.log.PartitionLog;
+import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
 import milena.metadata.decision.ElectionRules;
@@ -71,8 +73,11 @@ final class ReplicaHandle implements PartitionHandle {
   /** Whether the replica has fsynced all that it has acknowledged, and will go on doing so. */
   volatile boolean fsyncsAll;
 
-  /** Whether the replica needs periodic checks of its followers. */
+  /** Whether the replica needs periodic checks, whichever brokers are up. */
   volatile boolean needsChecks;
+
+  /** The followers outside this leader's ISR. They need no checks while their brokers are down. */
+  volatile List<Integer> outOfSync = List.of();
 
   /** Whether the topic's settings ask for compaction. */
   volatile boolean compacted;
@@ -212,7 +217,16 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public boolean awaitsFollowers() {
-    return needsChecks;
+    if (needsChecks) {
+      return true;
+    }
+    for (int follower : outOfSync) {
+      BrokerImage broker = host.replication().cluster().brokers().get(follower);
+      if (broker != null && !broker.fenced()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override

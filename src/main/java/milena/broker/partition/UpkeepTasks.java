@@ -39,7 +39,8 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
         forEach(each -> each.compacted, each -> host.compactions().ask(each.replica()));
       }
       case LAG -> {
-        forEach(each -> each.needsChecks, each -> each.replica().tell(PartitionReplica.Tick.LAG));
+        forEach(
+            ReplicaHandle::awaitsFollowers, each -> each.replica().tell(PartitionReplica.Tick.LAG));
         host.replication().problems().show(host.nowMs());
       }
       case HIGH_WATERMARKS -> {

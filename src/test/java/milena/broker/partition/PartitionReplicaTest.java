@@ -6,6 +6,7 @@ import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.DeadLetter;
+import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.Adapter;
 import java.io.IOException;
@@ -17,8 +18,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
@@ -33,14 +36,17 @@ import milena.common.config.TestSettings;
 import milena.group.sharemembers.ShareAssignor.Reader;
 import milena.it.fixture.Await;
 import milena.log.disk.LogDirectory.Checkpoint;
+import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.HiddenConfig;
+import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.Permits;
 import milena.metadata.RecoveryEntries;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
+import milena.replication.FollowerPosition;
 import milena.replication.FollowerState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -278,10 +284,33 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
-  public void aProposedFollowerStillCountsAfterARestart() {
+  public void anIdleLeaderIsLeftAloneUntilTheBrokerOfItsFollowerIsBack() {
+    ClusterImage up = Images.brokers(2);
+    var cluster =
+        new AtomicReference<>(up.apply(new BrokerEvent.BrokerStateChanged(2, 102, true, false)));
+    TestProbe<LeaderProposal> proposals = node.kit.createTestProbe();
+    node.host.replication().connect(null, proposals.ref()::tell, cluster::get);
     ActorRef<Command> replica = node.spawn(0);
     replica.tell(become(Replicas.image(0, 0, 1, List.of(1, 2), 1), DEFAULT));
-    replica.tell(new PartitionReplica.FollowerFetched(2, 5, 0, 0, 0)); // this leads to a proposal
+    replica.tell(new PartitionReplica.FollowerFetched(2, 102, 0, 0, 0));
+    var followers = new CompletableFuture<List<FollowerPosition>>();
+    replica.tell(new PartitionReplica.DescribeFollowers(followers));
+    assertEquals(0, followers.join().get(0).end());
+    assertFalse(node.awaitHandle(0).awaitsFollowers());
+    proposals.expectNoMessage(Duration.ZERO);
+
+    cluster.set(up);
+    new UpkeepTasks(node.host, node.directory).run(UpkeepTasks.Task.LAG);
+    assertEquals(Replicas.id(0), proposals.receiveMessage().id());
+  }
+
+  @Test
+  public void aProposedFollowerStillCountsAfterARestart() {
+    ClusterImage cluster = Images.brokers(2);
+    node.host.replication().connect(null, null, () -> cluster);
+    ActorRef<Command> replica = node.spawn(0);
+    replica.tell(become(Replicas.image(0, 0, 1, List.of(1, 2), 1), DEFAULT));
+    replica.tell(new PartitionReplica.FollowerFetched(2, 102, 0, 0, 0)); // this leads to a proposal
     assertEquals(Errors.NONE, node.append(replica, 1, node.batch("a")).await().error());
     assertEquals(0, node.view(0).highWatermark());
     replica.tell(new Reconfigure(null));
@@ -291,7 +320,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     }
     assertEquals(1, response.await().baseOffset());
     assertEquals(0, node.view(0).highWatermark());
-    replica.tell(new PartitionReplica.FollowerFetched(2, 5, 0, 2, 0));
+    replica.tell(new PartitionReplica.FollowerFetched(2, 102, 0, 2, 0));
     assertEquals(2, node.append(replica, 1, node.batch("c")).await().baseOffset());
     assertEquals(2, node.view(0).highWatermark());
   }
