@@ -239,7 +239,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       TierFields.skipCopied(request, setup.skipsCopied());
     }
     requestPending = true;
-    responding.begin(request.maxWaitMs());
+    responding.begin(request.maxWaitMs() + setup.burstMs());
     FetcherConnection by = connection;
     getContext()
         .pipeToSelf(by.fetch(request), (response, failure) -> new Responded(by, response, failure));
@@ -281,7 +281,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     partitions.responded(response);
     long expectedMs = expectedMs(response);
     responding.end(expectedMs);
-    writing.begin(expectedMs);
+    writing.begin(expectedMs + setup.burstMs());
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData data : topic.partitions()) {
         onPartition(

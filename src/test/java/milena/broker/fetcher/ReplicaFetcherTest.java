@@ -26,6 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import milena.broker.controller.Stalls;
@@ -90,6 +91,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   private final ReplicationThrottles throttles =
       new ReplicationThrottles(SELF, ThrottleConfig.of(ConfigLayers.of(Map.of())), () -> 0);
   private final AtomicLong nowMs = new AtomicLong();
+  private final AtomicInteger replicas = new AtomicInteger();
   private final Stalls stalls = new Stalls(nowMs::get);
   private final ReplicaFetchers.Setup setup =
       new ReplicaFetchers.Setup(
@@ -110,6 +112,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
               .fetching(),
           32,
           1,
+          replicas::get,
           stalls,
           throttles,
           true,
@@ -379,6 +382,20 @@ public class ReplicaFetcherTest extends JUnitSuite {
     nowMs.addAndGet(1_001);
     assertEquals(
         List.of(new Stall(Cause.DISK_SLOW, -1, Uuid.ONE_UUID, 1_000, -1, false)), stalls.within(0));
+  }
+
+  @Test
+  public void aBrokerWithManyReplicasMayBeBusyWithTheOthers() throws Exception {
+    replicas.set(30_000);
+    follow(0, 0);
+    Requested first = settled("0@0");
+    nowMs.addAndGet(7_000);
+    first.respond(data(0, 0));
+    replica.expectMessageClass(Fetched.class);
+    nowMs.addAndGet(7_000);
+    assertEquals(List.of(), stalls.within(60_000));
+    nowMs.addAndGet(1_000);
+    assertEquals(Cause.DISK_SLOW, stalls.within(0).get(0).cause());
   }
 
   @Test
