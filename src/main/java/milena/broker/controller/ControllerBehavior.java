@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.SecurityEvent;
 import milena.metadata.VerifiedImage;
+import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.FeatureLevels;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.RandomIds;
@@ -43,8 +45,8 @@ import org.apache.kafka.common.protocol.Errors;
  */
 final class ControllerBehavior extends MetadataBehavior<Command> {
 
-  /** The most preferred leaders elected in one commit. */
-  private static final int ELECTIONS_PER_COMMIT = 1000;
+  /** The time for a broker to take its leadership back, and to compile a leader's code. */
+  private static final Duration HANDOVER = Duration.ofMinutes(1);
 
   /** Timers, and messages to itself. */
   private enum Internal implements Command {
@@ -234,13 +236,13 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
   private Effect<MetadataEvent, ClusterImage> onBalance(ClusterImage image) {
     return persist(
         image,
-        term.elections.balance(image, ELECTIONS_PER_COMMIT),
+        term.elections.balance(image),
         moved -> {
           if (moved > 0) {
             context.getLog().info("Elected {} preferred leaders", moved);
-          }
-          if (moved >= ELECTIONS_PER_COMMIT) {
-            context.getSelf().tell(Internal.BALANCE);
+            Duration handover = Collections.min(List.of(HANDOVER, intervals.get(Internal.BALANCE)));
+            timers.startSingleTimer(
+                Internal.BALANCE, handover.dividedBy(ElectionDecisions.HANDOVER_STEPS));
           }
         });
   }

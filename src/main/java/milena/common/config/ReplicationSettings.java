@@ -31,7 +31,8 @@ final class ReplicationSettings {
             .doc("Whether leadership returns to the preferred replicas automatically."),
         wide("leader.imbalance.check.interval.seconds", 300L)
             .atLeast(1)
-            .doc("How often leadership returns to the preferred replicas."),
+            .doc(
+                "How often leadership begins to return to the preferred replicas. That takes up to a minute."),
         wide("replica.lag.time.max.ms", 30_000L)
             .doc("How long a follower may lag before it is removed from the ISR."),
         wide("replica.high.watermark.checkpoint.interval.ms", 5000L)

@@ -1,7 +1,12 @@
 package milena.metadata.decision;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
@@ -16,6 +21,8 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Decides requested elections, and returns leadership to preferred replicas. */
 public record ElectionDecisions(ElectionRules rules) {
+
+  public static final int HANDOVER_STEPS = 10;
 
   /** A partition by its topic's name. */
   public record Named(String topic, int partition) {}
@@ -84,22 +91,38 @@ public record ElectionDecisions(ElectionRules rules) {
   }
 
   /**
-   * Returns leadership to preferred replicas that can take it without losing records.
+   * Returns some leadership to preferred replicas that can take it without losing records. A broker
+   * that has not led yet runs that code slowly at first, so it gets its partitions in {@link
+   * #HANDOVER_STEPS} calls.
    *
-   * @param most maximum number of leader changes, so that not all clients reconnect at once
    * @return the number of changed leaders
    */
-  public Proposal<Integer> balance(ClusterImage image, int most) {
+  public Proposal<Integer> balance(ClusterImage image) {
+    Map<Integer, Long> room =
+        image.topics().values().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .collect(groupingBy(each -> each.replicas().get(0), HashMap::new, counting()));
+    room.replaceAll((broker, preferred) -> (preferred + HANDOVER_STEPS - 1) / HANDOVER_STEPS);
     MetadataDelta delta = new MetadataDelta(image);
     PartitionSweep sweep = new PartitionSweep(rules, delta);
+    int moved = 0;
     for (TopicImage topic : image.topics().values()) {
-      for (int i = 0; i < topic.partitions().size() && delta.size() < most; i++) {
-        if (!isBalanced(topic.partition(i)) && isPreferredHealthy(image, topic.partition(i))) {
-          sweep.one(new TopicIdPartition(topic.id(), i), Election::preferred);
+      for (int i = 0; i < topic.partitions().size(); i++) {
+        PartitionImage partition = topic.partition(i);
+        int preferred = partition.replicas().get(0);
+        if (!isBalanced(partition)
+            && room.get(preferred) > 0
+            && isPreferredHealthy(image, partition)) {
+          TopicIdPartition id = new TopicIdPartition(topic.id(), i);
+          sweep.one(id, Election::preferred);
+          if (isBalanced(delta.image().partition(id))) {
+            room.merge(preferred, -1L, Long::sum);
+            moved++;
+          }
         }
       }
     }
-    return delta.propose(delta.size());
+    return delta.propose(moved);
   }
 
   /**

@@ -290,10 +290,10 @@ public class DegradationTest extends JUnitSuite {
     }
     image = image.apply(new PartitionChanged(id(), partition().ledBy(3, List.of(3, 1, 2))));
     ElectionDecisions elections = new ElectionDecisions(RULES);
-    assertEquals(0, (int) elections.balance(image, 10).reply());
+    assertEquals(0, (int) elections.balance(image).reply());
     pass(300_000);
     assertEquals(Map.of(), Degradation.of(image, 2));
-    assertEquals(1, (int) elections.balance(image, 10).reply());
+    assertEquals(1, (int) elections.balance(image).reply());
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,16 +129,21 @@ public class ElectionDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void preferredLeadersReturnAFewAtATime() {
-    PartitionImage moved = partition(List.of(1, 2, 3), List.of(), 2, 2);
-    ClusterImage image =
-        image(moved, Images.partition(1, 2, 3), moved, partition(List.of(2), List.of(), 2, 2));
-    Proposal<Integer> one = elections.balance(image, 1);
-    assertEquals(1, (int) one.reply());
-    ClusterImage after = Images.after(image, one);
-    Proposal<Integer> rest = elections.balance(after, 10);
-    assertEquals("the fourth can't", 1, (int) rest.reply());
-    assertEquals(0, (int) elections.balance(Images.after(after, rest), 10).reply());
+  public void aBrokerGetsATenthOfItsPreferredPartitionsAtATime() {
+    List<PartitionImage> all = new ArrayList<>();
+    all.addAll(Collections.nCopies(5, partition(List.of(2), List.of(), 2, 2)));
+    all.addAll(Collections.nCopies(7, partition(List.of(1, 2, 3), List.of(), 2, 2)));
+    all.addAll(Collections.nCopies(18, Images.partition(1, 2, 3)));
+    all.addAll(Collections.nCopies(100, Images.partition(2, 1, 3)));
+    ClusterImage image = image(all.toArray(PartitionImage[]::new));
+    List<Integer> steps = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      Proposal<Integer> step = elections.balance(image);
+      steps.add(step.reply());
+      assertEquals((int) step.reply(), step.events().size());
+      image = Images.after(image, step);
+    }
+    assertEquals("the first five can't return", List.of(3, 3, 1, 0), steps);
   }
 
   @Test
