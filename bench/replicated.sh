@@ -11,6 +11,8 @@ warm=${WARM:-270}
 more() { echo log.segment.delete.delay.ms=100; }
 
 run_round() { # SYSTEM ROW: leaves its figures in $fields
+  # The journal's fsyncs would wait behind the pages that earlier rounds have left.
+  [[ $2 != fsync* ]] || sync
   sleep 0.5
   [[ -n ${WARMING:-} || ! $2 =~ peak|zstd|reassign ]] || warm_pages $((seconds * 400))
   tell_clients "$1 $(address "$1") $2 $seconds ${pid[$1]}"
@@ -49,6 +51,16 @@ new_cluster() { # SYSTEM
   drop "$1"
 }
 
+# Kafka keeps a file open for each replica.
+wide_fail_over() { # SYSTEM
+  local heap=2g files thousands
+  files=$(ulimit -n)
+  thousands=${THOUSANDS:-$((files >= 32000 ? 30 : files / 1000 - 2))}
+  up "$1"
+  record "$1" wide-failover "$(LIMIT=3600 program WideFailover "$(address "$1")" "${pid[$1]}" "$thousands")"
+  drop "$1"
+}
+
 cold_fail_over() { fail_over "$@"; sleep 4; }
 
 row() { # ROW
@@ -66,10 +78,8 @@ row() { # ROW
         both "$round" cold_fail_over kill-controller
       done
       ;;
-    fleet-new)
-      clean_up
-      repeat new_cluster
-      ;;
+    fleet-new) clean_up; repeat new_cluster ;;
+    wide-failover) clean_up; repeat wide_fail_over ;;
     fleet-*)
       both 1 up
       both 1 warm_up "$1"
