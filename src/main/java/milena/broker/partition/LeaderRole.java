@@ -198,8 +198,7 @@ final class LeaderRole extends ReplicaRole {
   }
 
   private void showOutOfSync() {
-    handle.outOfSync =
-        List.copyOf(image.replicas().stream().filter(id -> !image.isr().contains(id)).toList());
+    handle.outOfSync = image.replicas().stream().filter(id -> !image.isr().contains(id)).toList();
   }
 
   private void logIsrChange(PartitionImage decided) {
@@ -439,7 +438,7 @@ final class LeaderRole extends ReplicaRole {
     pending.acknowledge(safeEnd, state.highWatermark());
     deletions.response();
     scheduleExpiry();
-    handle.needsChecks = !state.isQuiet();
+    showChecks();
   }
 
   @Override
@@ -467,7 +466,6 @@ final class LeaderRole extends ReplicaRole {
           state.onFollowerFetched(
               follower, fetched.brokerEpoch(), agreedEnd(fetched), host.nowMs());
       state.onFollowerLogStart(follower, fetched.brokerEpoch(), fetched.logStart());
-      deletions.response();
       tier.onFollowerFetched();
       if (moved) {
         publish();
@@ -496,7 +494,13 @@ final class LeaderRole extends ReplicaRole {
     if (state.onTime(host.nowMs())) {
       publish(); // the high watermark no longer waits for a follower
     }
-    handle.needsChecks = !state.isQuiet();
+    deletions.response();
+    showChecks();
+  }
+
+  /** A deletion waits for each live follower, and no message says that a broker has been fenced. */
+  private void showChecks() {
+    handle.needsChecks = !state.isQuiet() || !deletions.isEmpty();
   }
 
   @Override

@@ -305,6 +305,23 @@ public class PartitionReplicaTest extends ReplicaFixture {
   }
 
   @Test
+  public void aDeletionStopsWaitingForAFollowerOutsideTheIsrWhenItsBrokerIsFenced() {
+    ClusterImage up = Images.brokers(2);
+    var cluster = new AtomicReference<>(up);
+    node.host.replication().connect(null, null, cluster::get);
+    ActorRef<Command> replica = node.spawn(0);
+    replica.tell(become(Replicas.image(0, 0, 1, List.of(1, 2), 1), DEFAULT));
+    node.append(replica, -1, node.batch("a")).await();
+    TestProbe<PartitionReplica.RecordsDeleted> replies = node.kit.createTestProbe();
+    replica.tell(new PartitionReplica.DeleteRecords(1, Long.MAX_VALUE, replies.ref()::tell));
+    replies.expectNoMessage();
+
+    cluster.set(up.apply(new BrokerEvent.BrokerStateChanged(2, 102, true, false)));
+    new UpkeepTasks(node.host, node.directory).run(UpkeepTasks.Task.LAG);
+    replies.expectMessage(new PartitionReplica.RecordsDeleted(Errors.NONE.code(), 1));
+  }
+
+  @Test
   public void aProposedFollowerStillCountsAfterARestart() {
     ClusterImage cluster = Images.brokers(2);
     node.host.replication().connect(null, null, () -> cluster);
