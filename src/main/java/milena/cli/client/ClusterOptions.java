@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import picocli.CommandLine.Option;
 
@@ -24,6 +25,9 @@ import picocli.CommandLine.Option;
 public final class ClusterOptions extends ClientOptions {
   /** The environment variable with the bootstrap servers. */
   public static final String VARIABLE = "MILENA_BOOTSTRAP";
+
+  /** Kafka's default. */
+  private static final int LINGER_MS = 5;
 
   @Option(
       names = {"-b", "--bootstrap", "--bootstrap-server"},
@@ -186,12 +190,26 @@ public final class ClusterOptions extends ClientOptions {
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
-  /** A producer of bytes. Idempotence needs all replicas to acknowledge. */
-  public static KafkaProducer<byte[], byte[]> producer(Properties config, String acks) {
+  /**
+   * A producer of bytes whose records fail after the command's timeout. Idempotence needs all
+   * replicas to acknowledge.
+   *
+   * @param config from {@link #properties}
+   */
+  public KafkaProducer<byte[], byte[]> producer(Properties config, String acks) {
+    config.putIfAbsent("linger.ms", LINGER_MS);
+    // The producer requires that this covers one request.
+    long oneRequestMs = millis(config, "request.timeout.ms") + millis(config, "linger.ms");
+    long deliveryMs = Math.max(1000L * timeoutSeconds(), oneRequestMs);
+    config.putIfAbsent("delivery.timeout.ms", (int) Math.min(Integer.MAX_VALUE, deliveryMs));
     config.put("acks", acks);
     if (!acks.equals("all") && !acks.equals("-1")) {
       config.put("enable.idempotence", "false");
     }
-    return new TimeLimitedProducer(config);
+    return new TimeLimitedProducer(config, millis(config, "delivery.timeout.ms"));
+  }
+
+  private static long millis(Properties config, String name) {
+    return (Long) ConfigDef.parseType(name, config.get(name).toString(), ConfigDef.Type.LONG);
   }
 }

@@ -5,13 +5,13 @@ import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
@@ -25,14 +25,11 @@ final class TimeLimitedProducer extends KafkaProducer<byte[], byte[]> {
 
   private final long limitMs;
   private boolean hasSent;
-  private TimeoutException failure;
+  private KafkaException failure;
 
-  TimeLimitedProducer(Properties config) {
+  TimeLimitedProducer(Properties config, long deliveryTimeoutMs) {
     super(config, new ByteArraySerializer(), new ByteArraySerializer());
-    String name = ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG;
-    Object timeoutMs =
-        config.getOrDefault(name, ProducerConfig.configDef().defaultValues().get(name));
-    limitMs = Long.parseLong(timeoutMs.toString().strip()) + MARGIN_MS;
+    limitMs = deliveryTimeoutMs + MARGIN_MS;
   }
 
   @Override
@@ -56,9 +53,11 @@ final class TimeLimitedProducer extends KafkaProducer<byte[], byte[]> {
       // The caller has the failure from the result or its callback.
     } catch (InterruptedException e) {
       throw new InterruptException(e);
-    } catch (java.util.concurrent.TimeoutException e) {
+    } catch (TimeoutException e) {
       close(Duration.ZERO);
-      failure = new TimeoutException("The cluster gave the producer no producer id.");
+      failure =
+          new KafkaException(
+              "The cluster gave the producer no producer id in time, so it may have no controller. See 'milena cluster health'.");
       throw failure;
     }
   }

@@ -184,9 +184,12 @@ public class EverydayToolsIT extends JUnitSuite {
                 .config("group.initial.rebalance.delay.ms", "0")
                 .start();
         Admin admin = Admin.create(cluster.clientProperties())) {
+      // The node that stays up is the controller and the coordinator.
+      int up = 1;
+      int down = 2;
+      cluster.stopNode(down);
       admin.listConsumerGroupOffsets("blue").all().get();
-      int up = cluster.coordinatorOf("blue");
-      int down = 3 - up;
+      cluster.startNode(down);
       admin
           .createTopics(List.of(new NewTopic("split", Map.of(0, List.of(up), 1, List.of(down)))))
           .all()
@@ -230,8 +233,10 @@ public class EverydayToolsIT extends JUnitSuite {
       String rest = " --timeout 2 -b " + cluster.node(2).bootstrapServers();
       ToolProcess.milena("", ("produce alone x --acks 1" + rest).split(" ")).succeeded();
       cluster.stopNode(1);
-      assertSaid(
-          ToolProcess.milena("", ("produce alone y" + rest).split(" ")), 1, "no producer id");
+      for (String command : List.of("produce alone y", "perf produce alone")) {
+        assertSaid(
+            ToolProcess.milena("", (command + rest).split(" ")), 1, "may have no controller");
+      }
     }
   }
 

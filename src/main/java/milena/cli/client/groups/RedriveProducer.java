@@ -18,7 +18,6 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 
@@ -37,8 +36,6 @@ final class RedriveProducer implements AutoCloseable {
   /** Kafka's default for the largest request. Each topic has its own limit. */
   private static final int REQUEST_BYTES_MAX = 100 << 20;
 
-  private static final int LINGER_MS = 5;
-
   private final Admin admin;
   private final Originals originals;
 
@@ -53,7 +50,7 @@ final class RedriveProducer implements AutoCloseable {
   RedriveProducer(ClusterOptions cluster, Admin admin, boolean isDryRun) {
     this.admin = admin;
     this.originals = new Originals(cluster, admin);
-    this.producer = isDryRun ? null : ClusterOptions.producer(producerConfig(cluster), "all");
+    this.producer = isDryRun ? null : cluster.producer(producerConfig(cluster), "all");
   }
 
   private static Properties producerConfig(ClusterOptions cluster) {
@@ -61,19 +58,8 @@ final class RedriveProducer implements AutoCloseable {
     config.putIfAbsent("compression.type", "gzip"); // a record may fit its topic only compressed
     config.putIfAbsent("max.request.size", REQUEST_BYTES_MAX);
     config.putIfAbsent("buffer.memory", REQUEST_BYTES_MAX);
-    int timeoutMs = 1000 * cluster.timeoutSeconds();
-    config.putIfAbsent("max.block.ms", timeoutMs);
-    config.putIfAbsent("linger.ms", LINGER_MS);
-    // The producer requires that this covers one request.
-    long oneRequestMs = millis(config, "request.timeout.ms") + millis(config, "linger.ms");
-    config.putIfAbsent(
-        "delivery.timeout.ms",
-        (int) Math.min(Integer.MAX_VALUE, Math.max(timeoutMs, oneRequestMs)));
+    config.putIfAbsent("max.block.ms", 1000 * cluster.timeoutSeconds());
     return config;
-  }
-
-  private static long millis(Properties config, String name) {
-    return (Long) ConfigDef.parseType(name, config.get(name).toString(), ConfigDef.Type.LONG);
   }
 
   /** Reading and writing each take at most the timeout of the command. */

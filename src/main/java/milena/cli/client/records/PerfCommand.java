@@ -104,7 +104,7 @@ public final class PerfCommand extends ClusterCommandGroup {
     }
 
     KafkaProducer<byte[], byte[]> producer() {
-      return ClusterOptions.producer(config(), acks);
+      return cluster.producer(config(), acks);
     }
 
     byte[] payload() {
@@ -227,7 +227,15 @@ public final class PerfCommand extends ClusterCommandGroup {
           KafkaProducer<byte[], byte[]> producer = producer()) {
         // Fetches the positions before the first record is sent, so that none is missed.
         consumer.assignment().forEach(consumer::position);
-        Threads.start("milena-perf-writer", () -> write(producer, payload));
+        Threads.start(
+            "milena-perf-writer",
+            () -> {
+              try {
+                write(producer, payload);
+              } catch (RuntimeException e) {
+                failure.compareAndSet(null, e);
+              }
+            });
         long nextLine = System.nanoTime() + LINE_EVERY_NS;
         long timeoutEnds = System.nanoTime() + TimeUnit.SECONDS.toNanos(cluster.timeoutSeconds());
         for (long seen = 0; seen < records; ) {

@@ -15,7 +15,6 @@ import java.util.Properties;
 import java.util.function.Supplier;
 import milena.cli.client.BrokerChecks;
 import milena.cli.client.ClientCommand;
-import milena.cli.client.ClusterOptions;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.Progress;
 import milena.cli.client.ResultTable;
@@ -164,8 +163,7 @@ public final class ProduceCommand extends ClientCommand {
     Properties config = config();
     boolean isNew = !exists();
     KafkaProducer<byte[], byte[]> producer =
-        ClusterOptions.producer(
-            config, acks != null ? acks : config.getProperty("acks", "all").strip());
+        cluster.producer(config, acks != null ? acks : config.getProperty("acks", "all").strip());
     sender = new RecordSender(producer, topic, partition);
     topicCheck = () -> checkTopic(producer, isNew);
     try (producer) {
@@ -218,10 +216,8 @@ public final class ProduceCommand extends ClientCommand {
 
   private Properties config() {
     Properties config = cluster.properties();
-    config.putIfAbsent("linger.ms", "5");
     config.putIfAbsent("batch.size", "131072");
-    config.putIfAbsent(
-        "delivery.timeout.ms", Integer.toString(cluster.timeoutSeconds() * 1000 + 5));
+
     config.put("max.block.ms", Integer.toString(cluster.timeoutSeconds() * 1000));
     // The topic's max.message.bytes decides how large a record may be, not the client's default.
     int requestBytes = LINE_BYTES_MAX + (1 << 20);
