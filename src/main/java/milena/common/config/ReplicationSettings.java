@@ -32,7 +32,7 @@ final class ReplicationSettings {
         wide("leader.imbalance.check.interval.seconds", 300L)
             .atLeast(1)
             .doc(
-                "How often leadership begins to return to the preferred replicas. That takes up to a minute."),
+                "How often leadership begins to return to the preferred replicas. That takes about a minute. A new controller waits this long first."),
         wide("replica.lag.time.max.ms", 30_000L)
             .doc("How long a follower may lag before it is removed from the ISR."),
         wide("replica.high.watermark.checkpoint.interval.ms", 5000L)
