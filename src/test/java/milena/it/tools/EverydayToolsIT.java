@@ -230,10 +230,11 @@ public class EverydayToolsIT extends JUnitSuite {
     try (MilenaCluster cluster = MilenaCluster.builder().nodes(1).brokers(1).start();
         Admin admin = Admin.create(cluster.clientProperties())) {
       admin.createTopics(List.of(new NewTopic("alone", Map.of(0, List.of(2))))).all().get();
-      String rest = " --timeout 2 -b " + cluster.node(2).bootstrapServers();
+      String rest = " -b " + cluster.node(2).bootstrapServers();
       ToolProcess.milena("", ("produce alone x --acks 1" + rest).split(" ")).succeeded();
       cluster.stopNode(1);
-      for (String command : List.of("produce alone y", "perf produce alone")) {
+      for (String command :
+          List.of("produce alone y --timeout 2", "perf produce alone --timeout 2")) {
         assertSaid(
             ToolProcess.milena("", (command + rest).split(" ")), 1, "may have no controller");
       }
