@@ -120,10 +120,12 @@ public final class BrokerActors {
   }
 
   /**
-   * Completes when this broker can open replicas and start coordinators. Call it after {@link
-   * #begin}.
+   * Completes when this broker can open replicas and start coordinators. Call it when this run has
+   * become a member.
    */
   CompletionStage<Void> shardsStarted() {
+    replicas.retryRegistration(context.getSystem());
+    coordinatorShard.retryRegistration(context.getSystem());
     return replicas.started().thenCompose(done -> coordinatorShard.started());
   }
 

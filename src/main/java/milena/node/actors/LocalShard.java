@@ -11,11 +11,13 @@ import akka.cluster.sharding.typed.javadsl.ClusterSharding;
 import akka.cluster.sharding.typed.javadsl.Entity;
 import akka.cluster.sharding.typed.javadsl.EntityTypeKey;
 import akka.cluster.typed.Cluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import scala.reflect.ClassTag;
 
 /**
  * Runs one type of entity in a single shard on this broker, where its data is. The type is sharded
@@ -27,6 +29,8 @@ import java.util.function.Function;
 record LocalShard<M>(ActorRef<ShardingEnvelope<M>> region, CompletionStage<Void> started) {
   private static final String RUN = "run-";
   private static final String PROBE = "probe";
+  private static final String REGISTER_RETRY = "akka.cluster.sharding.ShardRegion$RegisterRetry";
+  private static final List<Integer> REGISTRATION_RETRIES_MS = List.of(10, 20, 40, 80, 160, 320);
 
   /** The roles of a broker's run. Streams find a broker by the role with its id. */
   static List<String> roles(int brokerId) {
@@ -69,5 +73,21 @@ record LocalShard<M>(ActorRef<ShardingEnvelope<M>> region, CompletionStage<Void>
                     .withMessageExtractor(new HashCodeMessageExtractor<>(1)));
     region.tell(new ShardingEnvelope<>(PROBE, probe));
     return new LocalShard<>(region, started);
+  }
+
+  /**
+   * Call this when the run has become a member. The region then registers before its coordinator
+   * exists, and by itself would repeat that only after 100 ms.
+   */
+  void retryRegistration(ActorSystem<?> system) {
+    Object retry = system.dynamicAccess().getObjectFor(REGISTER_RETRY, ClassTag.Object()).get();
+    for (int delayMs : REGISTRATION_RETRIES_MS) {
+      system
+          .scheduler()
+          .scheduleOnce(
+              Duration.ofMillis(delayMs),
+              () -> region.unsafeUpcast().tell(retry),
+              system.executionContext());
+    }
   }
 }
