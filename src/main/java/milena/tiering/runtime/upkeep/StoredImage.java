@@ -29,7 +29,8 @@ public final class StoredImage {
 
   /** The cluster as its store knows it. */
   public static StorageOwner owner(ClusterImage image) {
-    return StorageOwner.parse(HiddenConfig.REMOTE_STORAGE.in(image).getOrDefault("owner", ""))
+    return Optional.ofNullable(HiddenConfig.REMOTE_STORAGE.in(image).get("owner"))
+        .flatMap(StorageOwner::parse)
         .orElse(StorageOwner.FIRST);
   }
 
