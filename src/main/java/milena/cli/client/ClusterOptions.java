@@ -197,6 +197,7 @@ public final class ClusterOptions extends ClientOptions {
    * @param config from {@link #properties}
    */
   public KafkaProducer<byte[], byte[]> producer(Properties config, String acks) {
+    config.putIfAbsent("max.block.ms", 1000L * timeoutSeconds());
     config.putIfAbsent("linger.ms", LINGER_MS);
     // The producer requires that this covers one request.
     long oneRequestMs = millis(config, "request.timeout.ms") + millis(config, "linger.ms");

@@ -58,7 +58,6 @@ final class RedriveProducer implements AutoCloseable {
     config.putIfAbsent("compression.type", "gzip"); // a record may fit its topic only compressed
     config.putIfAbsent("max.request.size", REQUEST_BYTES_MAX);
     config.putIfAbsent("buffer.memory", REQUEST_BYTES_MAX);
-    config.putIfAbsent("max.block.ms", 1000 * cluster.timeoutSeconds());
     return config;
   }
 

@@ -217,7 +217,6 @@ public final class ProduceCommand extends ClientCommand {
   private Properties config() {
     Properties config = cluster.properties();
     config.putIfAbsent("batch.size", "131072");
-    config.put("max.block.ms", Integer.toString(cluster.timeoutSeconds() * 1000));
     // The topic's max.message.bytes decides how large a record may be, not the client's default.
     int requestBytes = LINE_BYTES_MAX + (1 << 20);
     config.putIfAbsent("max.request.size", Integer.toString(requestBytes));
