@@ -118,7 +118,19 @@ record() { # SYSTEM ROW FIELDS
   echo "{\"system\":\"$1\",\"row\":\"$2\",$3}" | keep
 }
 measure() { program "$2" "$1" "$(address "$1")" "${pid[$1]}" "${@:3}" | keep; } # SYSTEM CLASS ARGS...
-report() { "$here/report.py" "$out"; }
+
+describe_run() { # [NAME VALUE]...
+  nodes=1 record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" kafka "$kafka_version" \
+    java "$(java --version | sed -n 1p)" date "$(date +%F)" cores "$(nproc)" heap "$heap" \
+    memory_gib "$(awk '/^MemTotal/ {print int($2 / 2^20)}' /proc/meminfo)" "$@")\"rounds\":$rounds"
+}
+
+report() { # THE SCRIPT'S ARGUMENTS: without any, the run is complete and goes onto the page
+  "$here/report.py" "$out"
+  [ $# = 0 ] || return 0
+  cp "$out" "$here/results/$(basename "$0" .sh).jsonl"
+  "$here/report.py"
+}
 
 both() { # ROUND FUNCTION ARGS...: for each system in turn, the first one changing from round to round
   local order=${SYSTEMS:-kafka milena} system

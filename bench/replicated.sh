@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures three replicas beside Apache Kafka, and new nodes beside an earlier release. See README.md.
+# Measures three replicas beside Apache Kafka. Without arguments, it updates docs/reference/benchmarks.md. See README.md.
 set -euo pipefail
 NODES=3
 # shellcheck source=bench/node.sh
@@ -30,7 +30,7 @@ figure() { grep -oP "\"$1\":\K-?[0-9]+" <<<"$fields"; }
 # Under full load the cost also stands still while the JIT compiler waits for a core, so both count.
 warm_up() { # SYSTEM ROW
   local began=$SECONDS cost=1000000000 previous limit=$warm
-  [ "$2" = "${rows[0]}" ] || limit=$((warm / 6))
+  [[ $2 = "${rows[0]}" || $2 = fleet-peak ]] || limit=$((warm / 6))
   while ((SECONDS - began < limit)); do
     WARMING=1 run_round "$@"
     previous=$cost cost=$(figure cpu_ns_per_record)
@@ -61,23 +61,8 @@ wide_fail_over() { # SYSTEM
   drop "$1"
 }
 
-cold_fail_over() { fail_over "$@"; sleep 4; }
-
 row() { # ROW
   case $1 in
-    start)
-      clean_up
-      nodes=1 SYSTEMS="earlier milena" rounds=$((rounds + 4)) with_warm_client repeat start_alone
-      ;;
-    failover)
-      local SYSTEMS="earlier milena" round
-      clean_up
-      both 1 up
-      for round in $(seq $((rounds + 2))); do
-        both "$round" cold_fail_over kill-leader
-        both "$round" cold_fail_over kill-controller
-      done
-      ;;
     fleet-new) clean_up; repeat new_cluster ;;
     wide-failover) clean_up; repeat wide_fail_over ;;
     fleet-*)
@@ -103,17 +88,12 @@ row() { # ROW
 }
 
 rows=("$@")
-[ $# -gt 0 ] || rows=(peak zstd plain-peak fsync-peak plain-2000 fsync-2000 reassign idle wide-2000 fsync-wide-2000 restart failover start)
-[[ -n ${EARLIER:-} || ! " ${rows[*]} " =~ \ (failover|start)\  ]] || fail "Set EARLIER to a built checkout of release 0.3."
+[ $# -gt 0 ] || rows=(peak zstd {plain,fsync}-{peak,2000} reassign idle fleet-{peak,5000,lone}
+  {,fsync-}wide-2000 restart fleet-new wide-failover)
 unset JAVA_HOME
 ulimit -n "$(ulimit -Hn)"
 prepare
-nodes=1 record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" \
-  date "$(date +%F)" cores "$(nproc)" seconds "$seconds" warm "$warm")\"rounds\":$rounds"
+describe_run seconds "$seconds" warm "$warm"
 start_clients ReplicatedLoad
 for name in "${rows[@]}"; do row "$name"; done
-report
-if [ $# = 0 ]; then
-  cp "$out" "$here/replicated.jsonl"
-  "$here/report.py" "$here/results.jsonl" "$home/docs/reference"
-fi
+report "$@"

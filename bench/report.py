@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""report.py RESULTS [DIRECTORY]: prints the median and range of each figure in the results.
+"""report.py [RESULTS]: prints the median and range of each figure in the results.
 
-With a directory, writes benchmarks.md and its chart there instead. That needs a complete run, replicated.jsonl and streams.jsonl."""
+Without an argument, writes docs/reference/benchmarks.md and its chart from the files in results/."""
 import json
 import math
 import sys
@@ -10,6 +10,7 @@ from pathlib import Path
 from statistics import median
 from typing import NamedTuple
 
+HERE = Path(__file__).parent
 ROUNDS_MIN = 3
 DELIVERED_MIN = 0.95
 LEVEL_WITHIN = 1.1
@@ -33,18 +34,36 @@ class Row(NamedTuple):
         return [1 / value if self.unit.endswith("/s") else value for value in self.values(results, system)]
 
 
-OUTAGE_ROWS = [
+def latency_rows(name, variant):
+    return [Row(f"2,000 records/s{variant}: {each}", "ms", f"three nodes: {name}-2000", f"{each}_us", 1e-3) for each in ("p50", "p99")]
+
+
+MAIN_ROWS = [
+    Row("Peak: throughput", "records/s", "three nodes: plain-peak", "records_per_s"),
+    Row("Peak with fsync: throughput", "records/s", "three nodes: fsync-peak", "records_per_s"),
+    *latency_rows("plain", ""),
+    *latency_rows("fsync", " with fsync"),
+    Row("Steady load: CPU", "cores", "three nodes: steady", "cores"),
+    Row("Steady load: end-to-end p99", "ms", "three nodes: steady", "p99_us", 1e-3),
+    Row("Idle: CPU", "cores", "three nodes: idle", "cpu_s_per_min", 1 / 60),
     Row("Leader killed: producer pause", "s", "three nodes: kill-leader", "gap_ms", 1e-3),
     Row("Leader and controller killed: producer pause", "s", "three nodes: kill-controller", "gap_ms", 1e-3),
-    Row("Start to the first acknowledged record", "s", "start", "first_ack_ms", 1e-3),
+    Row("Rolling restart: produce p99", "ms", "three nodes: restart", "p99_us", 1e-3),
 ]
-ROWS = [
-    Row("Steady load: CPU", "cores", "steady", "cores"),
-    Row("Steady load: end-to-end p99", "ms", "steady", "p99_us", 1e-3),
-    Row("Steady load: resident memory", "MiB", "steady", "rss_mib"),
-    Row("Three nodes, steady load: CPU", "cores", "three nodes: steady", "cores"),
-    Row("Three nodes, steady load: end-to-end p99", "ms", "three nodes: steady", "p99_us", 1e-3),
-    Row("Three idle nodes: CPU", "cores", "three nodes: idle", "cpu_s_per_min", 1 / 60),
+MORE_ROWS = [
+    Row("Peak: CPU", "µs a record", "three nodes: plain-peak", "cpu_ns_per_record", 1e-3),
+    Row("Peak, 12 partitions: throughput", "records/s", "three nodes: peak", "records_per_s"),
+    Row("Peak, 12 partitions: CPU", "µs a record", "three nodes: peak", "cpu_ns_per_record", 1e-3),
+    Row("Peak, 12 partitions with zstd: CPU", "µs a record", "three nodes: zstd", "cpu_ns_per_record", 1e-3),
+    *latency_rows("wide", ", 1,000 partitions"),
+    *latency_rows("fsync-wide", " with fsync, 1,000 partitions"),
+    Row("Reassignment: CPU", "µs a record", "three nodes: reassign", "cpu_ns_per_record", 1e-3),
+    Row("Rolling restart: duration", "s", "three nodes: restart", "duration_ms", 1e-3),
+]
+ONE_NODE_ROWS = [
+    Row("Steady load on one node: CPU", "cores", "steady", "cores"),
+    Row("Steady load on one node: end-to-end p99", "ms", "steady", "p99_us", 1e-3),
+    Row("Steady load on one node: resident memory", "MiB", "steady", "rss_mib"),
     Row("One producer: throughput", "records/s", "produce", "records_per_s"),
     Row("One producer: CPU", "s/GB", "produce", "cpu_s_per_gb"),
     Row("One consumer on a backlog: throughput", "records/s", "consume", "records_per_s"),
@@ -54,29 +73,7 @@ ROWS = [
     Row("50 readers: throughput", "records/s", "readers", "records_per_s"),
     Row("10 transactional producers: throughput", "commits/s", "transactions", "transactions_per_s"),
     Row("Beside a stalling disk: produce p99", "ms", "disk", "healthy_p99_us", 1e-3),
-    *OUTAGE_ROWS,
-]
-REPLICATED_ROWS = [
-    Row("Peak, 12 partitions: throughput", "records/s", "three nodes: peak", "records_per_s"),
-    Row("Peak, 12 partitions: CPU", "µs a record", "three nodes: peak", "cpu_ns_per_record", 1e-3),
-    Row("The same with zstd: CPU", "µs a record", "three nodes: zstd", "cpu_ns_per_record", 1e-3),
-    Row("Peak: throughput", "records/s", "three nodes: plain-peak", "records_per_s"),
-    Row("Peak: CPU", "µs a record", "three nodes: plain-peak", "cpu_ns_per_record", 1e-3),
-    Row("Peak with fsync: throughput", "records/s", "three nodes: fsync-peak", "records_per_s"),
-    *(
-        Row(f"2,000 records/s{variant}: {percentile}", "ms", f"three nodes: {name}-2000", f"{percentile}_us", 1e-3)
-        for name, variant in [
-            ("plain", ""),
-            ("fsync", " with fsync"),
-            ("wide", ", 1,000 partitions"),
-            ("fsync-wide", " with fsync, 1,000 partitions"),
-        ]
-        for percentile in ("p50", "p99")
-    ),
-    Row("Reassignment: CPU", "µs a record", "three nodes: reassign", "cpu_ns_per_record", 1e-3),
-    Row("Rolling restart: duration", "s", "three nodes: restart", "duration_ms", 1e-3),
-    Row("Rolling restart: produce p99", "ms", "three nodes: restart", "p99_us", 1e-3),
-    Row("Idle, 97 partitions: CPU", "cores", "three nodes: idle", "cpu_s_per_min", 1 / 60),
+    Row("Start to the first acknowledged record", "s", "start", "first_ack_ms", 1e-3),
 ]
 STREAM_ROWS = [
     Row("Source with a committer: throughput", "records/s", "source", "records_per_s"),
@@ -156,8 +153,7 @@ def collectors(results):
     return table(["", "CPU, cores", "End-to-end p99, ms", "Longest pause, ms", "Times fenced"], lines)
 
 
-def links():
-    _, results = read(Path(__file__).with_name("streams.jsonl"))
+def links(results):
     lines = [
         [title, *(spread(Row(title, "", "link", f"{link}_{field}", 1e-3).values(results, "milena")) for field in ("cpu_ns_per_record", "p50_us"))]
         for title, link in [("`node.brokers()`", "in_process"), ("Kafka port", "port")]
@@ -165,10 +161,24 @@ def links():
     return table(["Link to an embedded node", "CPU to write and read, µs a record", "Median send latency, ms"], lines)
 
 
+def half_broken(results, variants):
+    """Has two columns for each variant, which is the suffix of its cases and the prefix of its heading."""
+    faults = {case.partition(":")[0] for case, _, _ in results if case.endswith(list(variants)[-1])}
+    lines = [
+        [f"`{fault}`", *(pauses(results, fault + variant, system) for variant in variants for system in ("milena", "kafka"))]
+        for fault in sorted(faults)
+    ]
+    return table(["Fault", *(cell for each in variants.values() for cell in (f"{each}Milena", "Kafka"))], lines)
+
+
+def pauses(results, case, system):
+    return "; ".join(f"{median(results[case, field, system]):.1f}" for field in ("worst_s", "mean_s"))
+
+
 def chart(results):
     """Draws a bar for each row on a logarithmic axis: to the right if Milena is better."""
     middle, per_doubling, top, step = 480, 48, 50, 22
-    height = top + step * len(ROWS)
+    height = top + step * len(MAIN_ROWS)
     shapes = [
         '<rect width="100%" height="100%" fill="white"/>',
         f'<text x="{middle - 10}" y="18" text-anchor="end">Kafka is better</text>',
@@ -178,7 +188,7 @@ def chart(results):
         x = middle + doublings * per_doubling
         shapes.append(f'<path d="M{x} {top - 6}V{height}" stroke="#d0d7de"/>')
         shapes.append(f'<text x="{x}" y="{top - 12}" text-anchor="middle">{2 ** abs(doublings)}x</text>')
-    for index, row in enumerate(ROWS):
+    for index, row in enumerate(MAIN_ROWS):
         gain = median(row.costs(results, "kafka")) / median(row.costs(results, "milena"))
         y, width = top + index * step, math.log2(gain) * per_doubling
         shapes.append(f'<text x="8" y="{y + 12}">{row.title}</text>')
@@ -187,39 +197,43 @@ def chart(results):
     return "\n".join([start, *shapes, "</svg>\n"])
 
 
-def section(file, rows, other):
-    """Returns the description and the table of a script that has its own run."""
-    setup, results = read(Path(__file__).with_name(file))
+def checked(script):
+    setup, results = read(HERE / "results" / f"{script}.jsonl")
     check(results)
-    return {**setup, "comparison": comparison(results, rows, other)}
+    return setup, results
 
 
-def page(setup, results):
-    not_ahead = "\n".join(f"- {row.title}" for row in ROWS if ahead(row, results) != "Milena")
-    summary = f"Kafka is level or ahead in these rows:\n\n{not_ahead}" if not_ahead else "Milena is ahead in all rows."
-    template = Path(__file__).with_name("page.template").read_text()
-    return template.format(
-        **setup,
-        summary=summary,
-        comparison=comparison(results, ROWS, "Kafka"),
+def write_page(directory):
+    run, results = checked("run")
+    replicated, more_results = checked("replicated")
+    results.update(more_results)
+    streams, stream_results = checked("streams")
+    _, faults = checked("half-broken")
+    page = (HERE / "page.template").read_text().format(
+        run=run,
+        replicated=replicated,
+        streams=streams,
+        not_ahead="\n".join(f"- {row.title}" for row in MAIN_ROWS + MORE_ROWS + ONE_NODE_ROWS if ahead(row, results) != "Milena"),
+        main=comparison(results, MAIN_ROWS, "Kafka"),
+        more=comparison(results, MORE_ROWS, "Kafka"),
+        one_node=comparison(results, ONE_NODE_ROWS, "Kafka"),
         collectors=collectors(results),
-        replicated=section("replicated.jsonl", REPLICATED_ROWS, "Kafka"),
-        cold=section("replicated.jsonl", OUTAGE_ROWS, "Earlier"),
-        streams=section("streams.jsonl", STREAM_ROWS, "Alpakka"),
-        links=links(),
+        alpakka=comparison(stream_results, STREAM_ROWS, "Alpakka"),
+        links=links(stream_results),
+        faults=half_broken(faults, {"": "", ":controller": "On the controller: "}),
+        variants=half_broken(faults, {":stock": "Stock producers: ", ":five": "Five brokers, three dedicated controllers: "}),
     )
+    (directory / "benchmarks.md").write_text(page)
+    (directory / "benchmarks.svg").write_text(chart(results))
 
 
-def main(path, directory=None):
-    setup, results = read(path)
-    if directory:
-        check(results)
-        Path(directory, "benchmarks.md").write_text(page(setup, results))
-        Path(directory, "benchmarks.svg").write_text(chart(results))
-    else:
-        lines = [[*key, spread(values)] for key, values in sorted(results.items())]
-        print(table(["Row", "Figure", "System", "Median (range)"], lines))
+def print_figures(path):
+    lines = [[*key, spread(values)] for key, values in sorted(read(path)[1].items())]
+    print(table(["Row", "Figure", "System", "Median (range)"], lines))
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    if sys.argv[1:]:
+        print_figures(sys.argv[1])
+    else:
+        write_page(HERE.parent / "docs" / "reference")

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures Milena beside Apache Kafka. Without arguments, it writes docs/reference/benchmarks.md. See README.md.
+# Measures Milena beside Apache Kafka. Without arguments, it updates docs/reference/benchmarks.md. See README.md.
 set -euo pipefail
 # shellcheck source=bench/node.sh
 . "$(dirname "$0")/node.sh"
@@ -16,19 +16,14 @@ more() { # SYSTEM
   [ -z "${keys:-}" ] || tls_listener "$1" "$keys"
 }
 
-describe_run() {
-  local memory
-  memory=$(awk '/^MemTotal/ {print int($2 / 2^20)}' /proc/meminfo)
-  record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" kafka "$kafka_version" \
-    java "$(java --version | sed -n 1p)" date "$(date +%F)" cores "$(nproc)" memory_gib "$memory" heap "$heap" \
-    warm "$warm" rate_one "$rate_one" rate_three "$rate_three" replicas "$thousands,000")\"rounds\":$rounds"
-}
-
 steady_load() { # SYSTEM SECONDS
   tell_clients "$(address "$1") steady0 $((nodes > 1 ? rate_three : rate_one)) $2 ${pid[$1]}"
   clients_answer $(($2 + 180))
 }
-steady() { record "$1" steady "$(steady_load "$1" "$seconds")"; }
+steady() { # SYSTEM
+  warm_pages
+  record "$1" steady "$(steady_load "$1" "$seconds")"
+}
 
 warm_up() { # SYSTEM SECONDS
   up "$1"
@@ -83,7 +78,6 @@ part_three() {
   # The measured rate leaves Kafka idle CPU on two cores, but would warm the brokers too slowly.
   rate_three=$((rate_three * 4)) both 1 warm_up $((warm * 3 / 2))
   repeat steady
-  IDLE=$seconds repeat idle idle
   repeat warm_fail_over kill-leader
   repeat warm_fail_over kill-controller
 }
@@ -137,15 +131,10 @@ done
 # Both systems must run on the same JDK, the one on the PATH.
 unset JAVA_HOME
 prepare
-describe_run
+describe_run warm "$warm" rate_one "$rate_one" rate_three "$rate_three" replicas "$thousands,000"
 start_clients SteadyLoad
 for part in "${parts[@]}"; do
   "part_$part"
   clean_up
 done
-if [ $# -gt 0 ]; then
-  report
-else
-  "$here/report.py" "$out" "$home/docs/reference"
-  cp "$out" "$here/results.jsonl"
-fi
+report "$@"

@@ -97,8 +97,7 @@ alpakka_version=$(sed -n '/akka-stream-kafka/{n;s|.*<version>\(.*\)<.*|\1|p;q}' 
 alpakka=$work/akka-stream-kafka_2.13-$alpakka_version.jar
 [ -f "$alpakka" ] || mvn -q -B -f "$here/kafka/pom.xml" dependency:copy \
   -Dartifact="com.typesafe.akka:akka-stream-kafka_2.13:$alpakka_version" -DoutputDirectory="$work"
-record all setup "$(printf '"%s":"%s",' build "$("$home/bin/milena" version | sed -n 1p)" alpakka "$alpakka_version" \
-  java "$(java --version | sed -n 1p)" date "$(date +%F)" cores "$(nproc)")\"rounds\":$rounds"
+describe_run alpakka "$alpakka_version"
 up milena
 topics milena backlog,written 6
 both 1 start_client
@@ -127,8 +126,4 @@ for part in "${parts[@]}"; do
   WARMING=1 both 0 round "$part"
   repeat round "$part"
 done
-report
-if [ $# = 0 ]; then
-  cp "$out" "$here/streams.jsonl"
-  "$here/report.py" "$here/results.jsonl" "$home/docs/reference"
-fi
+report "$@"
