@@ -190,11 +190,20 @@ public final class ClusterOptions extends ClientOptions {
     return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
+  /** As {@link #properties}, but leaves time to retry a request to a leader that hangs. */
+  public Properties producerProperties() {
+    Properties all = properties();
+    if (!fileSettings().containsKey("request.timeout.ms")) {
+      all.put("request.timeout.ms", Integer.toString(1000 * timeoutSeconds() / 3));
+    }
+    return all;
+  }
+
   /**
    * A producer of bytes whose records fail after the command's timeout. Idempotence needs all
    * replicas to acknowledge.
    *
-   * @param config from {@link #properties}
+   * @param config from {@link #producerProperties}
    */
   public KafkaProducer<byte[], byte[]> producer(Properties config, String acks) {
     config.putIfAbsent("max.block.ms", 1000L * timeoutSeconds());

@@ -2,6 +2,7 @@ package milena.cli.client;
 
 import java.time.Duration;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -47,6 +48,8 @@ final class TimeLimitedProducer extends KafkaProducer<byte[], byte[]> {
   }
 
   private void await(Future<RecordMetadata> result) {
+    // The record need not wait out linger.ms. A flush has no timeout, but ends with the producer.
+    CompletableFuture.runAsync(this::flush);
     try {
       result.get(limitMs, TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {

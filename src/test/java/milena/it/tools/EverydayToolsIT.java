@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
@@ -32,8 +33,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.AfterClass;
 import org.junit.Assume;
 import org.junit.BeforeClass;
@@ -238,6 +242,28 @@ public class EverydayToolsIT extends JUnitSuite {
         assertSaid(
             ToolProcess.milena("", (command + rest).split(" ")), 1, "may have no controller");
       }
+    }
+  }
+
+  @Test
+  public void producingRetriesARequestWithoutAResponseWithinItsTimeout() throws Exception {
+    try (MilenaCluster cluster = MilenaCluster.builder().nodes(1).topic("hung", 1).start()) {
+      cluster.faults().slowPartition("hung", 0, Duration.ofHours(1));
+      String command = "produce hung x --timeout 15 -b " + cluster.bootstrapServers();
+      var result = CompletableFuture.supplyAsync(() -> ToolProcess.milena("", command.split(" ")));
+      cluster.contents().awaitRecords("hung", 1);
+      // Once the partition has taken another record, the first response is delayed for good.
+      try (var other =
+          new KafkaProducer<>(
+              Map.of("bootstrap.servers", cluster.bootstrapServers(), "acks", "0"),
+              new StringSerializer(),
+              new StringSerializer())) {
+        other.send(new ProducerRecord<>("hung", "y"));
+      }
+      cluster.contents().awaitRecords("hung", 2);
+      cluster.faults().slowPartition("hung", 0, Duration.ZERO);
+      result.get().succeeded();
+      assertEquals(2, cluster.contents().records("hung").size());
     }
   }
 

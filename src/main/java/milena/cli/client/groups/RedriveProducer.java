@@ -54,7 +54,7 @@ final class RedriveProducer implements AutoCloseable {
   }
 
   private static Properties producerConfig(ClusterOptions cluster) {
-    Properties config = cluster.properties();
+    Properties config = cluster.producerProperties();
     config.putIfAbsent("compression.type", "gzip"); // a record may fit its topic only compressed
     config.putIfAbsent("max.request.size", REQUEST_BYTES_MAX);
     config.putIfAbsent("buffer.memory", REQUEST_BYTES_MAX);

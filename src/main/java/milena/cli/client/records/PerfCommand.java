@@ -63,9 +63,8 @@ public final class PerfCommand extends ClusterCommandGroup {
         description = "A setting of Kafka's client. Repeatable.")
     Map<String, String> settings = new LinkedHashMap<>();
 
-    Properties config() {
+    Properties withSettings(Properties config) {
       Numbers.requirePositive(records, "--records");
-      Properties config = cluster.properties();
       config.putAll(settings);
       return config;
     }
@@ -104,7 +103,7 @@ public final class PerfCommand extends ClusterCommandGroup {
     }
 
     KafkaProducer<byte[], byte[]> producer() {
-      return cluster.producer(config(), acks);
+      return cluster.producer(withSettings(cluster.producerProperties()), acks);
     }
 
     byte[] payload() {
@@ -169,7 +168,8 @@ public final class PerfCommand extends ClusterCommandGroup {
     protected void run() throws Exception {
       long read = 0;
       long bytes = 0;
-      try (KafkaConsumer<byte[], byte[]> consumer = consumer(config(), topic, true)) {
+      try (KafkaConsumer<byte[], byte[]> consumer =
+          consumer(withSettings(cluster.properties()), topic, true)) {
         consumer.poll(Duration.ZERO);
         long start = System.nanoTime();
         long nextLine = start + LINE_EVERY_NS;
@@ -221,7 +221,7 @@ public final class PerfCommand extends ClusterCommandGroup {
       Numbers.requirePositive(rate, "--rate");
       byte[] payload = payload();
       Latencies latencies = new Latencies();
-      Properties reading = config();
+      Properties reading = withSettings(cluster.properties());
       reading.put("fetch.min.bytes", "1");
       try (KafkaConsumer<byte[], byte[]> consumer = consumer(reading, topic, false);
           KafkaProducer<byte[], byte[]> producer = producer()) {

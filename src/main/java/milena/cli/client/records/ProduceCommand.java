@@ -215,7 +215,7 @@ public final class ProduceCommand extends ClientCommand {
   }
 
   private Properties config() {
-    Properties config = cluster.properties();
+    Properties config = cluster.producerProperties();
     config.putIfAbsent("batch.size", "131072");
     // The topic's max.message.bytes decides how large a record may be, not the client's default.
     int requestBytes = LINE_BYTES_MAX + (1 << 20);
