@@ -127,9 +127,7 @@ describe_run() { # [NAME VALUE]...
 
 report() { # THE SCRIPT'S ARGUMENTS: without any, the run is complete and goes onto the page
   "$here/report.py" "$out"
-  [ $# = 0 ] || return 0
-  cp "$out" "$here/results/$(basename "$0" .sh).jsonl"
-  "$here/report.py"
+  [ $# -gt 0 ] || "$here/report.py" "$out" "$(basename "$0" .sh)"
 }
 
 both() { # ROUND FUNCTION ARGS...: for each system in turn, the first one changing from round to round

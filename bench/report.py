@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""report.py [RESULTS]: prints the median and range of each figure in the results.
+"""report.py [RESULTS [SCRIPT]]: prints the median and range of each figure in the results.
 
-Without an argument, writes docs/reference/benchmarks.md and its chart from the files in results/."""
+Without an argument, writes docs/reference/benchmarks.md and its chart from the files in results/.
+With a script's name, the results replace its file there, but only if they pass the page's checks."""
 import json
 import math
+import shutil
 import sys
 from collections import defaultdict
 from pathlib import Path
@@ -11,6 +13,7 @@ from statistics import median
 from typing import NamedTuple
 
 HERE = Path(__file__).parent
+STORED = {script: HERE / "results" / f"{script}.jsonl" for script in ("run", "replicated", "streams", "half-broken")}
 ROUNDS_MIN = 3
 DELIVERED_MIN = 0.95
 LEVEL_WITHIN = 1.1
@@ -197,18 +200,19 @@ def chart(results):
     return "\n".join([start, *shapes, "</svg>\n"])
 
 
-def checked(script):
-    setup, results = read(HERE / "results" / f"{script}.jsonl")
+def checked(path):
+    setup, results = read(path)
     check(results)
     return setup, results
 
 
-def write_page(directory):
-    run, results = checked("run")
-    replicated, more_results = checked("replicated")
+def write_page(files):
+    directory = HERE.parent / "docs" / "reference"
+    run, results = checked(files["run"])
+    replicated, more_results = checked(files["replicated"])
     results.update(more_results)
-    streams, stream_results = checked("streams")
-    _, faults = checked("half-broken")
+    streams, stream_results = checked(files["streams"])
+    _, faults = checked(files["half-broken"])
     page = (HERE / "page.template").read_text().format(
         run=run,
         replicated=replicated,
@@ -233,7 +237,10 @@ def print_figures(path):
 
 
 if __name__ == "__main__":
-    if sys.argv[1:]:
+    if len(sys.argv) == 1:
+        write_page(STORED)
+    elif len(sys.argv) == 2:
         print_figures(sys.argv[1])
     else:
-        write_page(HERE.parent / "docs" / "reference")
+        write_page({**STORED, sys.argv[2]: sys.argv[1]})
+        shutil.copy(sys.argv[1], STORED[sys.argv[2]])
