@@ -94,7 +94,8 @@ public class BadDayIT extends JUnitSuite {
       cluster.startNode(3);
       Await.until(
           "all is well", () -> milena("cluster", "health").output().contains("All is well."));
-      assertFalse(log.containing("Node 3 is back").isEmpty());
+      // A restarted broker may report health before node 1 makes its next check.
+      Await.until("node 1 logs the return", () -> !log.containing("Node 3 is back").isEmpty());
 
       cluster.stopNode(3);
       try (LogLines changes = new LogLines(ChangeLog.class);

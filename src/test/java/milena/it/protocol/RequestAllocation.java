@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import milena.it.fixture.Await;
@@ -38,6 +39,7 @@ final class RequestAllocation implements AutoCloseable {
 
   private final com.sun.management.ThreadMXBean threads =
       (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+  private final Map<Long, Long> bytesByThread = new HashMap<>();
   private final String bootstrapServers;
   private final WireClient client;
 
@@ -115,13 +117,13 @@ final class RequestAllocation implements AutoCloseable {
     }
   }
 
+  /** Includes the threads that have ended, so that it never falls. */
   private long allocated() {
-    long sum = 0;
-    long own = Thread.currentThread().getId();
     for (long id : threads.getAllThreadIds()) {
-      sum += id == own ? 0 : Math.max(0, threads.getThreadAllocatedBytes(id));
+      bytesByThread.merge(id, Math.max(0, threads.getThreadAllocatedBytes(id)), Math::max);
     }
-    return sum;
+    bytesByThread.remove(Thread.currentThread().getId());
+    return bytesByThread.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private boolean written(byte[] frame) throws IOException {
