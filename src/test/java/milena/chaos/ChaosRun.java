@@ -146,7 +146,11 @@ final class ChaosRun {
       settings.put(BalancerConfig.ENABLE, "true");
       settings.put("milena.balancer.broker.down.ms", "5000"); // shorter than many faults
     }
-    settings.put("log.segment.bytes", Integer.toString(1 << 20));
+    // The active segment isn't compacted, so the internal topics' defaults would fill the disks.
+    for (String log :
+        List.of("log", "offsets.topic", "transaction.state.log", "share.coordinator.state.topic")) {
+      settings.put(log + ".segment.bytes", Integer.toString(1 << 20));
+    }
     settings.put("group.consumer.min.session.timeout.ms", "10000");
     settings.put("group.consumer.session.timeout.ms", "10000");
     settings.put("group.consumer.min.heartbeat.interval.ms", "1000");
