@@ -122,7 +122,7 @@ final class ChaosRun {
     Path standbyHome = Path.of(options.home() + "-standby");
     try (Place place =
             options.breakable()
-                ? Namespaces.create(options.nodes(), options.home(), 192)
+                ? Namespaces.create(options.nodes(), options.home(), 256)
                 : new Loopback(options.home());
         ProcessCluster cluster =
             new ProcessCluster(options.nodes(), place, options.home(), nodeSettings(options));
@@ -284,6 +284,7 @@ final class ChaosRun {
         required.put(partition, replicas.required(partition));
       }
       faults.noticeTheDead();
+      faults.checkSurvivor();
       if (cluster.nodes().stream().anyMatch(NodeProcess::reportsRollback)) {
         history.found(Kind.ROLLBACK, "the nodes' outputs have the cause");
       }

@@ -47,10 +47,6 @@ final class Faults {
       return compareTo(KILL_MAJORITY) < 0;
     }
 
-    boolean endsProcess() {
-      return this == KILL || this == STOP || this == FILL_DISK;
-    }
-
     boolean hangsDisk() {
       return this == HANG_METADATA_DISK || this == HANG_DISK;
     }
@@ -64,7 +60,10 @@ final class Faults {
     }
   }
 
-  /** No fault ends this node's process, so that its leaks add up; 0 for none. */
+  /**
+   * No fault strikes this node, so that its leaks add up; 0 for none. A pause or a cut could make
+   * the cluster remove it, and it would then restart within its process.
+   */
   private static final int SURVIVOR = Integer.getInteger("chaos.survivor", 0);
 
   /** Makes the faults of single nodes last so many times longer. */
@@ -128,7 +127,7 @@ final class Faults {
     counts.merge(fault, 1, Integer::sum);
     if (fault.isOfOneNode()) {
       int node = target();
-      if (active.containsKey(node) || node == SURVIVOR && fault.endsProcess()) {
+      if (active.containsKey(node) || node == SURVIVOR) {
         return;
       }
       diary.accept(fault + " of node " + node);
@@ -224,6 +223,7 @@ final class Faults {
 
   private int otherThan(int id) {
     List<Integer> others = placesBut(id, false);
+    others.removeIf(other -> other == SURVIVOR);
     return others.get(random.nextInt(others.size()));
   }
 
@@ -272,7 +272,7 @@ final class Faults {
 
   private void all(Fault fault) {
     List<Integer> ids = new ArrayList<>(cluster.ids());
-    ids.removeIf(id -> id == SURVIVOR && fault != Fault.SPLIT);
+    ids.removeIf(id -> id == SURVIVOR);
     Collections.shuffle(ids, random);
     switch (fault) {
       case KILL_ALL -> killAndStart(ids);
@@ -297,9 +297,9 @@ final class Faults {
         }
       }
       case SPLIT -> {
-        int size = ids.size() / 2;
-        List<Integer> minority = ids.subList(0, size);
-        List<Integer> majority = ids.subList(size, ids.size());
+        List<Integer> minority = ids.subList(0, cluster.ids().size() / 2);
+        List<Integer> majority = new ArrayList<>(cluster.ids());
+        majority.removeAll(minority);
         List<Runnable> undo = new ArrayList<>();
         minority.forEach(id -> undo.add(cut(id, true, true, majority)));
         pause(random.nextInt(15_000));
@@ -347,6 +347,12 @@ final class Faults {
         }
         node.start();
       }
+    }
+  }
+
+  void checkSurvivor() {
+    if (SURVIVOR != 0 && cluster.node(SURVIVOR).hasSaid("; restarting it")) {
+      history.found(Kind.NODE_ENDED, "node " + SURVIVOR + " restarted within its process");
     }
   }
 
