@@ -124,10 +124,9 @@ final class Faults {
     mendThoseDue();
     noticeTheDead();
     Fault fault = draw();
-    counts.merge(fault, 1, Integer::sum);
     if (fault.isOfOneNode()) {
       int node = target();
-      if (active.containsKey(node) || node == SURVIVOR) {
+      if (active.containsKey(node)) {
         return;
       }
       diary.accept(fault + " of node " + node);
@@ -140,6 +139,7 @@ final class Faults {
       diary.accept(fault.toString());
       all(fault);
     }
+    counts.merge(fault, 1, Integer::sum);
   }
 
   private Fault draw() {
@@ -162,7 +162,8 @@ final class Faults {
           case 1 -> aim.somePartitionLeader();
           default -> any;
         };
-    return wanted > 0 ? wanted : any;
+    int node = wanted > 0 ? wanted : any;
+    return node == SURVIVOR ? otherThan(node) : node;
   }
 
   private Runnable begin(Fault fault, int id) {
