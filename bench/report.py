@@ -62,6 +62,15 @@ MORE_ROWS = [
     *latency_rows("fsync-wide", " with fsync, 1,000 partitions"),
     Row("Reassignment: CPU", "µs a record", "three nodes: reassign", "cpu_ns_per_record", 1e-3),
     Row("Rolling restart: duration", "s", "three nodes: restart", "duration_ms", 1e-3),
+    Row("First 10 s of a new cluster, 500 producers: throughput", "records/s", "three nodes: fleet-new", "records_per_s"),
+    Row("Wide failover: time until all partitions take writes", "s", "three nodes: wide-failover", "gap_ms", 1e-3),
+]
+FLEET_ROWS = [
+    Row("5,000 producers: CPU", "µs a record", "three nodes: fleet-5000", "cpu_ns_per_record", 1e-3),
+    *(Row(f"5,000 producers: {each}", "ms", "three nodes: fleet-5000", f"{each}_us", 1e-3) for each in ("p50", "p99")),
+    Row("500 producers at their peak: throughput", "records/s", "three nodes: fleet-peak", "records_per_s"),
+    Row("500 producers at their peak: CPU", "µs a record", "three nodes: fleet-peak", "cpu_ns_per_record", 1e-3),
+    Row("A lone producer: p50", "ms", "three nodes: fleet-lone", "p50_us", 1e-3),
 ]
 ONE_NODE_ROWS = [
     Row("Steady load on one node: CPU", "cores", "steady", "cores"),
@@ -135,14 +144,19 @@ def ahead(row, results, other="Kafka"):
     return "Milena" if max(milena) < min(theirs) else other if max(theirs) < min(milena) else "level"
 
 
-def comparison(results, rows, other):
+def ratio(ours, theirs):
+    quotient = median(ours) / median(theirs)
+    return f"{quotient:.2f}" if quotient >= 0.01 else "< 0.01"
+
+
+def comparison(results, rows, *others):
+    """The last column compares Milena with the first of the others."""
     lines = []
     for row in rows:
-        milena, theirs = row.values(results, "milena"), row.values(results, other.lower())
-        quotient = median(milena) / median(theirs)
-        ratio = f"{quotient:.2f}" if quotient >= 0.01 else "< 0.01"
-        lines.append([f"{row.title}, {row.unit}", spread(milena), spread(theirs), ratio, ahead(row, results, other)])
-    return table(["", "Milena", other, f"Milena : {other}", "Ahead"], lines)
+        milena, *theirs = (row.values(results, system.lower()) for system in ("Milena", *others))
+        ratios = (ratio(milena, each) for each in theirs)
+        lines.append([f"{row.title}, {row.unit}", *map(spread, [milena, *theirs]), *ratios, ahead(row, results, others[0])])
+    return table(["", "Milena", *others, *(f"Milena : {other}" for other in others), "Ahead"], lines)
 
 
 def collectors(results):
@@ -217,8 +231,10 @@ def write_page(files):
         run=run,
         replicated=replicated,
         streams=streams,
-        not_ahead="\n".join(f"- {row.title}" for row in MAIN_ROWS + MORE_ROWS + ONE_NODE_ROWS if ahead(row, results) != "Milena"),
+        not_ahead="\n".join(f"- {row.title}" for row in MAIN_ROWS + FLEET_ROWS + MORE_ROWS + ONE_NODE_ROWS if ahead(row, results) != "Milena"),
         main=comparison(results, MAIN_ROWS, "Kafka"),
+        fleet=comparison(results, FLEET_ROWS, "Kafka", "Relay"),
+        wide_partitions=number(results["three nodes: wide-failover", "partitions", "milena"][0]),
         more=comparison(results, MORE_ROWS, "Kafka"),
         one_node=comparison(results, ONE_NODE_ROWS, "Kafka"),
         collectors=collectors(results),
