@@ -47,6 +47,7 @@ final class ChaosRun {
   private static final int PARTITIONS = 4;
   private static final int CALM_EVERY = 6;
   private static final int PROGRESS_SECONDS = 240;
+  private static final int TOGETHER_SECONDS = 240;
 
   /**
    * What a run is like.
@@ -470,7 +471,7 @@ final class ChaosRun {
 
   /** All replicas come in sync again. */
   private void awaitTogether(Replicas replicas) {
-    if (!await(Replicas.RETURN_SECONDS, replicas::areTogether)) {
+    if (!await(TOGETHER_SECONDS, replicas::areTogether)) {
       history.found(Kind.NO_PROGRESS, "in the end out of sync: " + replicas.apart());
     }
   }

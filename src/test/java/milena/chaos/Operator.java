@@ -69,21 +69,16 @@ final class Operator {
         return false;
       }
       Thread.sleep(1_000); // until then, a broker may still describe the ISR before a restart
-      boolean isCalm =
-          require("all replicas are in sync", Replicas.RETURN_SECONDS, replicas::areTogether);
+      boolean isCalm = require("all replicas are in sync", replicas::areTogether);
       log("%s", isCalm ? "all replicas are in sync" : "out of sync: " + replicas.apart());
       return isCalm;
     }
 
     /** Waits for a condition. A timeout is a finding. */
     boolean require(String what, BooleanSupplier condition) {
-      return require(what, TIMEOUT_SECONDS, condition);
-    }
-
-    private boolean require(String what, int seconds, BooleanSupplier condition) {
       boolean holds =
           ProcessCluster.await(
-              seconds,
+              TIMEOUT_SECONDS,
               () -> {
                 faults.noticeTheDead();
                 return condition.getAsBoolean();

@@ -14,12 +14,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Asks how the replicas of some partitions stand. */
 public final class Replicas {
-  /**
-   * How long replicas may take to return to the ISR after many faults. A broker that was degraded
-   * again and again first stays out for up to ten minutes.
-   */
-  static final int RETURN_SECONDS = 600 + 240;
-
   private final Admin admin;
   private final List<String> topics;
 
