@@ -67,7 +67,7 @@ fail() { echo "$1" >&2 && exit 1; }
 client() { # CLASS ARGS...: runs a client JVM
   timeout --foreground -k 5 "${LIMIT:-300}" java -Xmx512m -Dlog4j2.configurationFile="$here/kafka/log4j2.properties" \
     -cp "$work/classes:$libs/*" "$@" 2>>"$work/clients.log" || {
-    echo "$1 has failed, see $work/clients.log" >&2
+    echo "${*:1:2} has failed, see $work/clients.log" >&2
     return 1
   }
 }
