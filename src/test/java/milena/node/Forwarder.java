@@ -9,6 +9,7 @@ import java.net.Socket;
 /** Forwards a port to another one, as containers do. */
 public final class Forwarder implements AutoCloseable {
   private final ServerSocket server;
+  private volatile boolean closesEveryOther;
 
   private Forwarder(ServerSocket server) {
     this.server = server;
@@ -30,11 +31,21 @@ public final class Forwarder implements AutoCloseable {
     return server.getLocalPort();
   }
 
+  /** Closes every other new connection, as a broker does that has to make room for it first. */
+  public void closeEveryOther() {
+    closesEveryOther = true;
+  }
+
   private void acceptAll(int port) {
     try {
       while (true) {
         Socket from = server.accept();
-        start(() -> connect(from, port));
+        if (closesEveryOther) {
+          from.close();
+          from = server.accept();
+        }
+        Socket admitted = from;
+        start(() -> connect(admitted, port));
       }
     } catch (IOException closed) {
       // The test is over.

@@ -28,8 +28,8 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Sends requests to specific brokers, without retries. Kafka's admin client can't be used for this:
- * it chooses brokers itself, including dead ones, and drops Milena's tagged fields.
+ * Sends requests to specific brokers. Kafka's admin client can't be used for this: it chooses
+ * brokers itself, including dead ones, and drops Milena's tagged fields.
  */
 public final class DirectBrokerClient extends AddressClient {
   private final List<Node> bootstrapServers;
@@ -103,11 +103,23 @@ public final class DirectBrokerClient extends AddressClient {
   }
 
   /**
+   * Sends a request once.
+   *
    * @throws KafkaException when the broker doesn't respond, rejects the credentials or lacks the
    *     API
    */
   public AbstractResponse ask(Node broker, AbstractRequest.Builder<?> request, int timeoutMs) {
     return await(send(broker, request, timeoutMs));
+  }
+
+  /**
+   * Retries an idempotent request until the timeout. A broker that is short of file descriptors
+   * closes a new connection, and makes room for the next.
+   */
+  public CompletableFuture<AbstractResponse> query(
+      Node broker, AbstractRequest.Builder<?> request, int timeoutMs) {
+    return RetryPolicy.upTo(Duration.ofMillis(timeoutMs))
+        .retryFailures(() -> send(broker, request, timeoutMs));
   }
 
   @Override

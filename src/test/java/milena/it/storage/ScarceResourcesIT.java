@@ -15,6 +15,8 @@ import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.it.fixture.ToolProcess;
+import milena.node.Forwarder;
+import milena.node.FreePorts;
 import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.common.compress.Compression;
@@ -74,6 +76,25 @@ public class ScarceResourcesIT extends JUnitSuite {
       for (Socket socket : leaked) {
         socket.close();
       }
+    }
+  }
+
+  @Test
+  public void theHealthCheckRetriesAConnectionThatTheBrokerCloses() throws Exception {
+    List<Integer> ports = FreePorts.some(2);
+    String advertised = "127.0.0.1:" + ports.get(0);
+    Map<String, String> settings =
+        Map.of(
+            "listeners", ",OUTER://127.0.0.1:" + ports.get(1),
+            "advertised.listeners", ",OUTER://" + advertised,
+            "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,OUTER:PLAINTEXT");
+    try (TestBroker broker = TestBroker.start(TestBroker.Kind.MILENA, settings);
+        Forwarder forwarder = Forwarder.between(ports.get(0), ports.get(1))) {
+      forwarder.closeEveryOther();
+
+      String health = ToolProcess.milena("", "cluster", "health", "-b", advertised).succeeded();
+      assertEquals(broker.outputTail(), "All is well.", health.strip());
     }
   }
 

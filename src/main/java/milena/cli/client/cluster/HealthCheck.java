@@ -9,10 +9,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import milena.cli.client.DirectBrokerClient;
 import milena.common.ClientText;
@@ -43,6 +45,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
@@ -100,7 +103,7 @@ final class HealthCheck {
         metadata.topics().stream().map(MetadataResponseTopic::name).collect(Collectors.toSet());
     if (mayDescribe) {
       quorum();
-      metadata.brokers().forEach(each -> disks(new Node(each.nodeId(), each.host(), each.port())));
+      disks(metadata);
       hidden(seen);
     } else {
       findings.add(
@@ -134,13 +137,9 @@ final class HealthCheck {
     return led;
   }
 
-  private <R extends ApiMessage> R ask(AbstractRequest.Builder<?> request) {
-    return ask(first, request, brokers.timeoutMs());
-  }
-
   @SuppressWarnings("unchecked") // The caller knows the response type of its request.
-  private <R extends ApiMessage> R ask(Node broker, AbstractRequest.Builder<?> request, int ms) {
-    return (R) brokers.ask(broker, request, ms).data();
+  private <R extends ApiMessage> R ask(AbstractRequest.Builder<?> request) {
+    return (R) brokers.ask(first, request, brokers.timeoutMs()).data();
   }
 
   /** Kafka before 4.0 doesn't list fenced brokers, and Kafka before 2.8 lacks this API. */
@@ -183,17 +182,22 @@ final class HealthCheck {
     }
   }
 
-  private void disks(Node broker) {
-    if (down.contains(broker.id())) {
-      return;
-    }
+  /** Asks all brokers at once, so that the timeouts of the silent ones don't add up. */
+  private void disks(MetadataResponseData metadata) {
+    var request =
+        new DescribeLogDirsRequest.Builder(new DescribeLogDirsRequestData().setTopics(null));
+    Map<Node, CompletableFuture<AbstractResponse>> pending = new LinkedHashMap<>();
+    metadata.brokers().stream()
+        .filter(each -> !down.contains(each.nodeId()))
+        .map(each -> new Node(each.nodeId(), each.host(), each.port()))
+        .forEach(broker -> pending.put(broker, brokers.query(broker, request, timeoutMs)));
+    pending.forEach(this::disks);
+  }
+
+  private void disks(Node broker, CompletableFuture<AbstractResponse> pending) {
     DescribeLogDirsResponseData disks;
     try {
-      disks =
-          ask(
-              broker,
-              new DescribeLogDirsRequest.Builder(new DescribeLogDirsRequestData().setTopics(null)),
-              timeoutMs);
+      disks = (DescribeLogDirsResponseData) DirectBrokerClient.await(pending).data();
     } catch (KafkaException e) {
       findings.add(
           WARNING,

@@ -74,9 +74,8 @@ record QuorumCheck(DirectBrokerClient brokers, Node broker, int timeoutMs) {
   private Optional<PartitionData> describe(DescribeQuorumRequestData request) {
     Node same = new Node(Integer.MIN_VALUE, broker.host(), broker.port());
     try {
-      DescribeQuorumResponseData response =
-          (DescribeQuorumResponseData)
-              brokers.ask(same, new DescribeQuorumRequest.Builder(request), timeoutMs).data();
+      var pending = brokers.query(same, new DescribeQuorumRequest.Builder(request), timeoutMs);
+      var response = (DescribeQuorumResponseData) DirectBrokerClient.await(pending).data();
       if (response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
         throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception();
       }
