@@ -726,7 +726,6 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
-                <property name="maven.goals" value="${session.goals}"/>
                 <ant dir="deploy" antfile="layout.xml" target="for-ides" inheritRefs="true"/>
               </target>
             </configuration>

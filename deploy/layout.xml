@@ -148,12 +148,8 @@
     </copy>
   </target>
 
-  <!-- All artifacts are published with the sources and the public API's Javadoc. The slow tests'
-       build makes them too, so that CI checks the Javadoc. -->
-  <condition property="publishes">
-    <or><matches string="${maven.goals}" pattern="install|deploy"/><isfalse value="${fastOnly}"/></or>
-  </condition>
-  <target name="for-ides" if="publishes">
+  <!-- All artifacts are published with the sources and the public API's Javadoc. -->
+  <target name="for-ides">
     <jar destfile="${out}/artifacts/milena-sources.jar" modificationtime="${project.build.outputTimestamp}">
       <fileset dir="../src/main/java"/>
       <fileset dir="../src/main/resources"/>
