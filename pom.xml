@@ -39,12 +39,8 @@
     <!-- These slow tests need the whole machine. ArchiveIT waits for a process of the lowest priority. -->
     <alone>**/chaos/**/*IT.java, **/ArchiveIT.java</alone>
     <skipAlone>${skipITs}</skipAlone>
-    <!-- The archive and the Debian package are built for the slow tests, and by the profile "packages". -->
-    <skipPackages>${fastOnly}</skipPackages>
     <!-- bin/milena builds only the part of deploy/layout.xml that a command needs. -->
     <layout.target>layout</layout.target>
-    <!-- `mvn -DskipTests install` builds only what other projects need: see the execution install-only. -->
-    <maven.test.skip>${installOnly}</maven.test.skip>
     <!-- `mvn deploy` publishes all artifacts here. The format is ID::URL. -->
     <altDeploymentRepository>build::${project.baseUri}target/repository</altDeploymentRepository>
     <kafka.version>4.4.0</kafka.version>
@@ -522,18 +518,6 @@
         <version>3.6.1</version>
         <executions>
           <execution>
-            <!-- A profile can't depend on the goals. Any value but "true" counts as false. -->
-            <id>install-only</id>
-            <goals><goal>regex-property</goal></goals>
-            <configuration>
-              <name>installOnly</name>
-              <value>${session.userProperties(skipTests)} ${session.userProperties(maven.test.skip)} ${session.goals}</value>
-              <regex>.*true.*[\[ ](install|deploy)[,\]].*</regex>
-              <replacement>true</replacement>
-              <failIfNoMatch>false</failIfNoMatch>
-            </configuration>
-          </execution>
-          <execution>
             <!-- deploy-file, which publishes milena-test and milena-streams, takes the repository's ID and URL separately. -->
             <id>split-repository</id>
             <phase>install</phase>
@@ -720,16 +704,6 @@
               </target>
             </configuration>
           </execution>
-          <execution>
-            <id>for-ides</id>
-            <phase>verify</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <target>
-                <ant dir="deploy" antfile="layout.xml" target="for-ides" inheritRefs="true"/>
-              </target>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -740,7 +714,6 @@
             <phase>package</phase>
             <goals><goal>single</goal></goals>
             <configuration>
-              <skipAssembly>${skipPackages}</skipAssembly>
               <descriptors><descriptor>deploy/archive.xml</descriptor></descriptors>
               <finalName>milena-${project.version}</finalName>
               <appendAssemblyId>false</appendAssemblyId>
@@ -759,7 +732,6 @@
             <phase>package</phase>
             <goals><goal>jdeb</goal></goals>
             <configuration>
-              <skip>${skipPackages}</skip>
               <deb>${project.build.directory}/milena_${project.version}_all.deb</deb>
               <controlDir>deploy/debian/control</controlDir>
               <attach>false</attach>
@@ -922,14 +894,6 @@
         <excludedGroups/>
         <groups/>
         <skipAlone>true</skipAlone>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Builds the archive and the Debian package: mvn -DskipTests package, or mvn -Ppackages verify -->
-      <id>packages</id>
-      <activation><property><name>skipTests</name></property></activation>
-      <properties>
-        <skipPackages>${installOnly}</skipPackages>
       </properties>
     </profile>
     <profile>

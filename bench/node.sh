@@ -28,7 +28,7 @@ prepare() {
   fi
   if [ ! -f "$home/target/milena.jar" ]; then
     echo "Building Milena ..."
-    mvn -q -B -f "$home/pom.xml" -DskipTests -DskipPackages package
+    mvn -q -B -f "$home/pom.xml" -DskipTests package
   fi
   if ! cat "$sources"/load/*.java | cmp -s - "$work/classes/sources"; then
     javac -proc:none -cp "$libs/*" -d "$work/classes" "$sources"/load/*.java

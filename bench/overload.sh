@@ -8,7 +8,7 @@ work=${BENCH_DIR:-/tmp/milena-bench}/overload
 rounds=${ROUNDS:-20}
 [ $# -gt 0 ] || set -- kit embedded dev
 
-[ -f "$target/milena.jar" ] || mvn -q -B -f "$here/../pom.xml" -DskipTests -DskipPackages package
+[ -f "$target/milena.jar" ] || mvn -q -B -f "$here/../pom.xml" -DskipTests package
 mkdir -p "$work/classes"
 # The program starts processes through a test fixture, which needs JUnit.
 mvn -q -B -f "$here/../pom.xml" dependency:build-classpath -DincludeArtifactIds=junit -Dmdep.outputFile="$work/junit"

@@ -2,7 +2,7 @@
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
 
-  <target name="layout" depends="tools, node, class-archive, milena-test, milena-streams, debian, tests, servers"/>
+  <target name="layout" depends="tools, node, class-archive, milena-test, milena-streams, for-ides, debian, tests, servers"/>
 
   <!-- Runs a second Maven with this one's settings, on a pom whose jars must never meet ours. -->
   <macrodef name="resolve">
@@ -59,15 +59,8 @@
   </target>
 
   <!-- Lists the classes that a cluster loads, and makes this checkout's class-data archive. Without
-       them a node is only slower, so a build without loopback ports or bash still succeeds. The fast
-       tests start too few nodes to gain what this costs. -->
-  <condition property="skipClassArchive">
-    <or>
-      <istrue value="${installOnly}"/>
-      <and><istrue value="${fastOnly}"/><isfalse value="${skipTests}"/></and>
-    </or>
-  </condition>
-  <target name="class-archive" unless="skipClassArchive">
+       them a node is only slower, so a build without loopback ports or bash still succeeds. -->
+  <target name="class-archive">
     <delete dir="${out}/class-list"/>
     <delete><fileset dir="${out}" includes="milena-*.jsa"/></delete>
     <mkdir dir="${out}/class-list"/>
@@ -167,11 +160,10 @@
 
   <!-- Kafka's tools and Connect, for bin/. The stamp tells bin/milena that they are complete. -->
   <target name="tools">
-    <property name="skipTests" value="false"/>
     <delete><fileset dir="${out}" includes="tools.stamp lib/tools/* lib/connect/* kafka-tools/*"/></delete>
     <resolve pom="libraries">
       <arg line="-Dkafka.version=${kafka.version} -Dconnect.version=${connect.version} -Dslf4j.version=${slf4j.version}"/>
-      <arg line="-Dshared.libraries=${shared.libraries} -DskipTests=${skipTests}"/>
+      <arg line="-Dshared.libraries=${shared.libraries}"/>
       <arg value="-Dout=${out}"/>
     </resolve>
     <touch file="${out}/tools.stamp"/>
@@ -185,7 +177,7 @@
   </target>
 
   <!-- Tests load third-party plugins. -->
-  <target name="tests" unless="${skipTests}">
+  <target name="tests">
     <copy todir="${out}/test-plugins" flatten="true">
       <file file="${io.strimzi:kafka-quotas-plugin:jar}"/>
       <file file="${io.prometheus.jmx:jmx_prometheus_javaagent:jar}"/>
@@ -193,10 +185,7 @@
   </target>
 
   <!-- Some slow tests run S3Proxy or an old Kafka. -->
-  <condition property="skipServers">
-    <or><istrue value="${skipTests}"/><istrue value="${fastOnly}"/></or>
-  </condition>
-  <target name="servers" unless="skipServers">
+  <target name="servers" unless="${fastOnly}">
     <delete dir="${out}/s3proxy"/>
     <resolve pom="../src/test/s3proxy"><arg value="-DoutputDirectory=${out}/s3proxy"/></resolve>
     <delete dir="${out}/kafka-2.4"/>

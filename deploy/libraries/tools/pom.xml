@@ -82,7 +82,6 @@
             <id>for-tests</id>
             <goals><goal>copy-dependencies</goal></goals>
             <configuration>
-              <skip>${skipTests}</skip>
               <excludeArtifactIds>slf4j-simple</excludeArtifactIds>
               <outputDirectory>${out}/kafka-tools</outputDirectory>
             </configuration>
