@@ -27,7 +27,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * ({@link ApiBoundaryTest}), and every public class below {@code milena.testkit}.
  */
 public class PublicApiIT extends JUnitSuite {
-  private static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5");
+  private static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5", "0.6");
 
   @Test
   public void nothingPublicIsTakenAwayOrChanged() {

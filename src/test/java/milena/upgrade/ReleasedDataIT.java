@@ -41,7 +41,8 @@ import org.scalatestplus.junit.JUnitSuite;
 /**
  * Opens what released versions stored, as {@link StoredCluster} left it: stopped cleanly or killed,
  * on one node and on three. On the three, node 1 had given up a topic whose records were deleted up
- * to the middle of a batch; it must take part again.
+ * to the middle of a batch; it must take part again. Releases before the previous one keep only one
+ * stopped node and three killed ones.
  */
 @RunWith(SideBySide.class)
 @Category(Slow.class)
@@ -51,16 +52,6 @@ public class ReleasedDataIT extends JUnitSuite {
   @Test
   public void oneNodeOfRelease01ThatWasStopped() throws Exception {
     opensWhole("0.1/1-stop.zip", 1);
-  }
-
-  @Test
-  public void oneNodeOfRelease01ThatWasKilled() throws Exception {
-    opensWhole("0.1/1-kill.zip", 1);
-  }
-
-  @Test
-  public void threeNodesOfRelease01ThatWereStopped() throws Exception {
-    opensWhole("0.1/3-stop.zip", 3);
   }
 
   @Test
@@ -74,16 +65,6 @@ public class ReleasedDataIT extends JUnitSuite {
   }
 
   @Test
-  public void oneNodeOfRelease02ThatWasKilled() throws Exception {
-    opensWhole("0.2/1-kill.zip", 1);
-  }
-
-  @Test
-  public void threeNodesOfRelease02ThatWereStopped() throws Exception {
-    opensWhole("0.2/3-stop.zip", 3);
-  }
-
-  @Test
   public void threeNodesOfRelease02ThatWereKilled() throws Exception {
     opensWhole("0.2/3-kill.zip", 3);
   }
@@ -91,16 +72,6 @@ public class ReleasedDataIT extends JUnitSuite {
   @Test
   public void oneNodeOfRelease03ThatWasStopped() throws Exception {
     opensWhole("0.3/1-stop.zip", 1);
-  }
-
-  @Test
-  public void oneNodeOfRelease03ThatWasKilled() throws Exception {
-    opensWhole("0.3/1-kill.zip", 1);
-  }
-
-  @Test
-  public void threeNodesOfRelease03ThatWereStopped() throws Exception {
-    opensWhole("0.3/3-stop.zip", 3);
   }
 
   @Test
@@ -114,16 +85,6 @@ public class ReleasedDataIT extends JUnitSuite {
   }
 
   @Test
-  public void oneNodeOfRelease04ThatWasKilled() throws Exception {
-    opensWhole("0.4/1-kill.zip", 1);
-  }
-
-  @Test
-  public void threeNodesOfRelease04ThatWereStopped() throws Exception {
-    opensWhole("0.4/3-stop.zip", 3);
-  }
-
-  @Test
   public void threeNodesOfRelease04ThatWereKilled() throws Exception {
     opensWhole("0.4/3-kill.zip", 3);
   }
@@ -134,18 +95,41 @@ public class ReleasedDataIT extends JUnitSuite {
   }
 
   @Test
-  public void oneNodeOfRelease05ThatLostPower() throws Exception {
-    opensWhole("0.5/1-kill.zip", 1);
-  }
-
-  @Test
-  public void threeNodesOfRelease05ThatWereStopped() throws Exception {
-    opensWhole("0.5/3-stop.zip", 3);
-  }
-
-  @Test
   public void threeNodesOfRelease05ThatLostPower() throws Exception {
     opensWhole("0.5/3-kill.zip", 3);
+  }
+
+  @Test
+  public void oneNodeOfRelease06ThatWasStopped() throws Exception {
+    opensWhole("0.6/1-stop.zip", 1);
+  }
+
+  @Test
+  public void oneNodeOfRelease06ThatLostPower() throws Exception {
+    opensWhole("0.6/1-kill.zip", 1);
+  }
+
+  @Test
+  public void threeNodesOfRelease06ThatWereStopped() throws Exception {
+    opensWhole("0.6/3-stop.zip", 3);
+  }
+
+  @Test
+  public void threeNodesOfRelease06ThatLostPower() throws Exception {
+    opensWhole("0.6/3-kill.zip", 3);
+  }
+
+  @Test
+  public void aDegradedAndADemotedBrokerOfRelease06() throws Exception {
+    Path directory = folder.getRoot().toPath();
+    unpack("0.6/degraded.zip", directory);
+    StoredDegradations.assertStoredIn(directory);
+    try (MilenaCluster cluster = StoredDegradations.plan(directory).start()) {
+      assertEquals(
+          Files.readAllLines(directory.resolve(StoredCluster.FACTS)),
+          StoredCluster.facts(cluster.bootstrapServers()));
+      StoredDegradations.returnWhenPromoted(cluster);
+    }
   }
 
   @Test
@@ -161,6 +145,11 @@ public class ReleasedDataIT extends JUnitSuite {
   @Test
   public void aBackupOfRelease05IsRestored() throws Exception {
     restoresBackup("0.5/1-stop.zip");
+  }
+
+  @Test
+  public void aBackupOfRelease06IsRestored() throws Exception {
+    restoresBackup("0.6/1-stop.zip");
   }
 
   private void restoresBackup(String archive) throws Exception {

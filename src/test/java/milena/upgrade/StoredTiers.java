@@ -118,8 +118,8 @@ final class StoredTiers {
     milena("backup", backup, "-b", servers, "--key", "second", "--key-file", keys);
   }
 
-  /** Runs a command of the release that is on the class path. */
-  static void milena(String... arguments) throws Exception {
+  /** Runs a command of the release that is on the class path, and returns its output. */
+  static String milena(String... arguments) throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
         new ArrayList<>(
@@ -134,6 +134,7 @@ final class StoredTiers {
     process.getOutputStream().close();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(output, 0, process.waitFor());
+    return output;
   }
 
   private static void set(Admin admin, String topic, String name, String value) throws Exception {
