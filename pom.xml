@@ -111,7 +111,15 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-stream_${scala.binary}</artifactId>
     </dependency>
-    <!-- Akka's Jackson has known vulnerabilities. Declaring these first gives embedding applications the fixed version. -->
+    <!-- Akka's Jackson has known vulnerabilities. Declaring all modules gives embedding applications one fixed version. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

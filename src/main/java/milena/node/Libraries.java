@@ -8,6 +8,9 @@ import static milena.common.LibraryVersions.OLDEST_KAFKA;
 import static milena.common.LibraryVersions.compareMinor;
 
 import io.netty.util.Version;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Properties;
 import milena.common.KafkaLibrary;
 import milena.common.LibraryVersions;
 import org.slf4j.LoggerFactory;
@@ -19,6 +22,13 @@ import org.slf4j.LoggerFactory;
 public final class Libraries {
 
   static final String NETTY = "4.2.22.Final";
+  static final String JACKSON = "2.23.1";
+
+  /** The console and the schema registry call methods of this version. */
+  private static final String COMPLETE_JACKSON = "2.19";
+
+  /** With older versions, the schema registry can't register any schema. */
+  private static final String OLDEST_REGISTRY_JACKSON = "2.16";
 
   private Libraries() {}
 
@@ -58,6 +68,61 @@ public final class Libraries {
     // Earlier releases started on Akka 2.7.
     if (compareMinor(akka, AKKA) != 0) {
       warnOfUntested("Akka", akka, AKKA);
+    }
+  }
+
+  /**
+   * Checks Jackson for a node with an HTTP port. The broker itself runs with Akka's version.
+   *
+   * @throws CannotStart when the schema registry would be of no use
+   */
+  static void requireForHttp(boolean hasRegistry) {
+    String jackson = jacksonVersion("core/jackson-databind");
+    String advice =
+        ("The console and the schema registry need Jackson %s or later, but this application's"
+                + " build has chosen %s. Import io.milena:milena-bom, or pin"
+                + " com.fasterxml.jackson:jackson-bom:%s.")
+            .formatted(COMPLETE_JACKSON, jackson, JACKSON);
+    if (hasRegistry && compareMinor(jackson, OLDEST_REGISTRY_JACKSON) < 0) {
+      throw new CannotStart(advice);
+    } else if (compareMinor(jackson, COMPLETE_JACKSON) < 0) {
+      LoggerFactory.getLogger(Libraries.class).warn(advice);
+    }
+  }
+
+  /**
+   * Returns the advice for a missing class or member. Many mixes of Jackson's modules work, so a
+   * mix is reported only when it has failed.
+   */
+  static String conflictAdvice() {
+    return ("The versions of this application's libraries probably conflict. It has"
+            + " jackson-annotations %s, jackson-core %s, jackson-databind %s and"
+            + " jackson-dataformat-cbor %s. Import io.milena:milena-bom, or pin"
+            + " com.fasterxml.jackson:jackson-bom:%s, %s:%s, io.netty:netty-bom:%s and"
+            + " org.apache.kafka:kafka-clients:%s")
+        .formatted(
+            jacksonVersion("core/jackson-annotations"),
+            jacksonVersion("core/jackson-core"),
+            jacksonVersion("core/jackson-databind"),
+            jacksonVersion("dataformat/jackson-dataformat-cbor"),
+            JACKSON,
+            AKKA_BOM,
+            AKKA,
+            NETTY,
+            KAFKA);
+  }
+
+  /** Loads none of the module's classes, since that may be what has failed. */
+  private static String jacksonVersion(String module) {
+    String path = "/META-INF/maven/com.fasterxml.jackson." + module + "/pom.properties";
+    try (InputStream in = Libraries.class.getResourceAsStream(path)) {
+      Properties artifact = new Properties();
+      if (in != null) {
+        artifact.load(in);
+      }
+      return artifact.getProperty("version", "(missing)");
+    } catch (IOException e) {
+      return "(unknown)";
     }
   }
 

@@ -10,12 +10,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import milena.broker.controller.BrokerLifecycle;
 import milena.broker.controller.Controller;
 import milena.broker.reconciler.ReplicaReconciler;
 import milena.metadata.MemberNode;
 import milena.node.actors.BrokerParts;
+import milena.node.actors.FatalErrors;
 import milena.node.actors.NodeCore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,12 +107,16 @@ final class NodeShutdown {
   void terminate(ActorSystem<?> system) throws Exception {
     system.terminate();
     CompletableFuture<Done> terminated = system.getWhenTerminated().toCompletableFuture();
-    try {
-      terminated.get(DISCONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException late) {
+    // This wait ignores interrupts, because without the next steps threads could remain.
+    terminated
+        .copy()
+        .completeOnTimeout(Done.done(), DISCONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+    if (!terminated.isDone()) {
       Adapter.toClassic(system)
           .actorSelection("/system/IO-TCP/selectors/*/*")
           .tell(TcpMessage.abort(), ActorRef.noSender());
+      FatalErrors.releaseActors(system);
       await(terminated);
     }
   }

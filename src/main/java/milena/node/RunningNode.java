@@ -73,6 +73,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private final CompletableFuture<NodeGuardian.Up> up = new CompletableFuture<>();
   private final CompletableFuture<BrokerLink> streams = new CompletableFuture<>();
   private volatile boolean hasFailed;
+  private volatile boolean hasFatalError;
   private Directories directories;
   private Optional<BrokerNetwork> network = Optional.empty();
   private NodeNetwork nodes;
@@ -169,11 +170,14 @@ final class RunningNode implements NodeGuardian.EndListener {
   private void open() throws Exception {
     long began = System.nanoTime();
     BrokerConfig settings = config.broker();
+    boolean hasHttp = HttpSettings.of(config.local()).isPresent();
+    if (hasHttp || config.rest().isPresent()) {
+      Libraries.requireForHttp(config.rest().isPresent());
+    }
     NativeLibraries.chooseDirectory(settings.directories().logs());
     EncryptedDisks disks = EncryptedDisks.check(settings, config.local());
     if (settings.isBroker()) {
-      network =
-          Optional.of(new BrokerNetwork(settings, HttpSettings.of(config.local()).isPresent()));
+      network = Optional.of(new BrokerNetwork(settings, hasHttp));
     }
     directories = Directories.of(settings);
     Recovery.requireFinished(settings.directories().metadata());
@@ -468,7 +472,7 @@ final class RunningNode implements NodeGuardian.EndListener {
             .isPresent();
     if (downed && !hasFailed) {
       removed();
-    } else {
+    } else if (!hasFatalError) {
       fail("an essential component has terminated", null);
     }
   }
@@ -490,6 +494,13 @@ final class RunningNode implements NodeGuardian.EndListener {
   @Override
   public void broken() {
     hasFailed = true;
+  }
+
+  @Override
+  public void fatalError(Throwable cause) {
+    hasFailed = true;
+    hasFatalError = true;
+    fail(StartFailures.describe(cause), cause);
   }
 
   @Override

@@ -16,7 +16,7 @@ public final class StartFailures {
   public static <T> T around(Supplier<T> step) {
     try {
       return step.get();
-    } catch (StartFailure e) {
+    } catch (StartFailure | LinkageError e) {
       throw because(e);
     }
   }
@@ -44,10 +44,21 @@ public final class StartFailures {
     if (wrapped && failure.getCause() != null) {
       return because(failure.getCause());
     }
-    String reason =
-        failure instanceof TimeoutException
-            ? "it did not join its cluster in time"
-            : failure.toString();
-    return new CannotStart("The node can't start: " + reason + ".", failure);
+    return new CannotStart("The node can't start: " + describe(failure) + ".", failure);
+  }
+
+  /** Returns the reason for a message, without the final full stop. */
+  static String describe(Throwable failure) {
+    if (failure instanceof TimeoutException) {
+      return "it did not join its cluster in time";
+    }
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof IncompatibleClassChangeError
+          || cause instanceof NoClassDefFoundError
+          || cause instanceof VerifyError) {
+        return cause + ". " + Libraries.conflictAdvice();
+      }
+    }
+    return failure.toString();
   }
 }

@@ -3,6 +3,7 @@ package milena.node;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.util.Version;
 import java.io.File;
 import java.util.List;
@@ -23,6 +24,7 @@ public class LibrariesTest extends JUnitSuite {
           jar.getName(), jar.getName().endsWith("-" + LibraryVersions.OLDEST_KAFKA + ".jar"));
     }
     assertEquals(akka.Version.current(), LibraryVersions.AKKA);
+    assertEquals(new ObjectMapper().version().toString(), Libraries.JACKSON);
     Libraries.require();
   }
 

@@ -105,6 +105,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
     /** An essential part has ended, and the actor system stops. */
     void broken();
+
+    /** A thread of the actor system has met a fatal error, and the system stops. */
+    void fatalError(Throwable cause);
   }
 
   /**
@@ -197,6 +200,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private NodeGuardian(ActorContext<Command> context, Setup setup) {
     super(context);
+    FatalErrors.watch(context.getSystem(), setup.endListener()::fatalError);
     this.setup = setup;
     this.config = setup.config().broker();
     this.blocking = context.getSystem().dispatchers().lookup(BLOCKING);

@@ -2,8 +2,6 @@ package milena.node.logging;
 
 import akka.actor.ActorSystem;
 import akka.event.EventStream;
-import akka.event.LoggingFilter;
-import akka.event.slf4j.Slf4jLoggingFilter;
 import java.util.Set;
 
 /**
@@ -11,7 +9,7 @@ import java.util.Set;
  * Milena reports itself. The test kit's nodes use it, because a test often has a logging setup of
  * its own, such as Spring Boot's.
  */
-public final class QuietOutages implements LoggingFilter {
+public final class QuietOutages extends NodeLoggingFilter {
   /** The setting that names a node's filter. */
   public static final String SETTING = "milena.akka.logging-filter";
 
@@ -33,16 +31,9 @@ public final class QuietOutages implements LoggingFilter {
    */
   private static final String HEARTBEATS = "akka.cluster.ClusterHeartbeat";
 
-  private final Slf4jLoggingFilter usual;
-
   /** For Akka. */
   public QuietOutages(ActorSystem.Settings settings, EventStream events) {
-    this.usual = new Slf4jLoggingFilter(settings, events);
-  }
-
-  @Override
-  public boolean isErrorEnabled(Class<?> logClass, String logSource) {
-    return usual.isErrorEnabled(logClass, logSource);
+    super(settings, events);
   }
 
   @Override
@@ -50,16 +41,6 @@ public final class QuietOutages implements LoggingFilter {
     String logger = logClass.getName();
     return !LOGGERS.contains(logger)
         && !logger.equals(HEARTBEATS)
-        && usual.isWarningEnabled(logClass, logSource);
-  }
-
-  @Override
-  public boolean isInfoEnabled(Class<?> logClass, String logSource) {
-    return usual.isInfoEnabled(logClass, logSource);
-  }
-
-  @Override
-  public boolean isDebugEnabled(Class<?> logClass, String logSource) {
-    return usual.isDebugEnabled(logClass, logSource);
+        && super.isWarningEnabled(logClass, logSource);
   }
 }

@@ -12,12 +12,16 @@ import milena.streams.ConsumerSettings;
 import milena.streams.MilenaClient;
 import milena.streams.ProducerSettings;
 import milena.testkit.DisposableBroker;
+import milena.testkit.MilenaCluster;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.LoggerFactory;
 
-/** Makes the first calls of an application that its arguments name, and prints each outcome. */
+/**
+ * Makes the first calls of an application that its arguments name, and prints each outcome. It
+ * exits only if they leave no thread behind.
+ */
 @SuppressWarnings("deprecation") // MilenaClient must keep working
 public final class EntryPoints {
   private EntryPoints() {}
@@ -31,13 +35,12 @@ public final class EntryPoints {
         System.out.println(call + ": " + e);
       }
     }
-    System.exit(0);
   }
 
   private static void run(String call) throws IOException {
     switch (call) {
       case "log" -> LoggerFactory.getLogger("shop").debug("hello");
-      case "system" -> ActorSystem.create();
+      case "system" -> ActorSystem.create().terminate();
       // The check of the libraries comes before that of the addresses.
       case "connect" -> Brokers.connect("", new Properties());
       case "join" -> MilenaClient.join("");
@@ -48,6 +51,8 @@ public final class EntryPoints {
           ProducerSettings.create(
               ConfigFactory.empty(), new StringSerializer(), new StringSerializer());
       case "kit" -> DisposableBroker.with().start().close();
+      case "cluster" -> MilenaCluster.builder().nodes(3).start().close();
+      case "schemas" -> DisposableBroker.with().schemas().start().close();
       case "node" -> {
         Path data = Files.createTempDirectory("milena-node");
         try {

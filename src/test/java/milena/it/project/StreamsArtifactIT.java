@@ -41,6 +41,8 @@ public class StreamsArtifactIT extends JUnitSuite {
   private static final String MILENA = "io.milena:milena:${milena.version}";
   private static final String BOM_2_6 = "com.typesafe.akka:akka-bom_2.13:2.6.21";
   private static final String OLD_LOGBACK = "ch.qos.logback:logback-classic:1.2.13";
+  private static final String SERIALIZER =
+      "com.typesafe.akka:akka-serialization-jackson_2.13:2.8.5";
 
   private enum Application {
     PLAIN(STREAMS),
@@ -55,6 +57,9 @@ public class StreamsArtifactIT extends JUnitSuite {
         MILENA,
         "com.typesafe.akka:akka-stream_2.13:2.6.21",
         "com.typesafe.akka:akka-actor_2.13:2.8.5"),
+    NODE_BEFORE_SERIALIZER(MILENA, SERIALIZER),
+    NODE_AFTER_SERIALIZER(SERIALIZER, MILENA),
+    NODE_MIXED_JACKSON("com.fasterxml.jackson.core:jackson-databind:2.19.2", MILENA),
     NODE_OLD_LOGBACK(OLD_LOGBACK, MILENA);
 
     private final List<String> dependencies;
@@ -172,6 +177,27 @@ public class StreamsArtifactIT extends JUnitSuite {
     // Akka reports mixed versions itself.
     assertEachFails(Application.MIXED_AKKA, "dependency on version 2.8.5", "system");
     assertEachFails(Application.NODE_MIXED_AKKA, "dependency on version 2.8.5", "node");
+  }
+
+  /** Maven takes the Jackson of whichever dependency comes first. */
+  @Test
+  public void threeNodesRunBesideAkkasSerializerWithoutABom() throws IOException {
+    Application.NODE_BEFORE_SERIALIZER.run(EntryPoints.class, "cluster").printed("cluster: ok");
+    Application.NODE_AFTER_SERIALIZER
+        .run(EntryPoints.class, "cluster", "schemas")
+        .printed("cluster: ok", "has chosen 2.13.5. Import io.milena:milena-bom");
+  }
+
+  /** The error breaks Akka's remoting, and the application has no logging backend. */
+  @Test
+  public void aFatalErrorFailsTheStartWithItsCause() throws IOException {
+    Application.NODE_MIXED_JACKSON
+        .run(EntryPoints.class, "cluster", "node")
+        .printed(
+            "cluster: milena.node.CannotStart: The node can't start: java.lang.NoSuchFieldError",
+            "jackson-core 2.19.2",
+            "pin com.fasterxml.jackson:jackson-bom:",
+            "node: ok");
   }
 
   @Test
