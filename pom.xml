@@ -50,6 +50,8 @@
     <connect.version>4.3.1</connect.version>
     <!-- Kafka's tools and Connect use Milena's versions of these. -->
     <shared.libraries>HdrHistogram,jackson-annotations,jackson-core,jackson-databind,jackson-datatype-jdk8,jose4j,lz4-java,pcollections,re2j,scala-library,scala-reflect,slf4j-api,snappy-java,zstd-jni</shared.libraries>
+    <jackson.version>2.23.1</jackson.version>
+    <netty.version>4.2.22.Final</netty.version>
     <aws.version>2.59.7</aws.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jupiter.version>5.13.4</jupiter.version>
@@ -69,14 +71,14 @@
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
-        <version>2.23.1</version>
+        <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>4.2.22.Final</version>
+        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -526,7 +528,7 @@
         <version>3.6.1</version>
         <executions>
           <execution>
-            <!-- deploy-file, which publishes milena-test and milena-streams, takes the repository's ID and URL separately. -->
+            <!-- deploy-file, which publishes the other artifacts, takes the repository's ID and URL separately. -->
             <id>split-repository</id>
             <phase>install</phase>
             <goals><goal>regex-properties</goal></goals>
@@ -691,6 +693,7 @@
           <outputDirectory>${project.build.directory}/artifacts</outputDirectory>
           <archive>
             <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
+            <manifestEntries><Automatic-Module-Name>milena</Automatic-Module-Name></manifestEntries>
           </archive>
         </configuration>
       </plugin>
@@ -775,14 +778,23 @@
         <version>3.1.4</version>
         <executions>
           <execution>
+            <id>milena-bom</id>
+            <phase>install</phase>
+            <goals><goal>install-file</goal></goals>
+            <configuration>
+              <file>target/artifacts/milena-bom.pom</file>
+              <pomFile>target/artifacts/milena-bom.pom</pomFile>
+            </configuration>
+          </execution>
+          <execution>
             <id>milena-test</id>
             <phase>install</phase>
             <goals><goal>install-file</goal></goals>
             <configuration>
               <file>target/artifacts/milena-test.jar</file>
               <pomFile>target/artifacts/milena-test.pom</pomFile>
-              <sources>target/artifacts/milena-sources.jar</sources>
-              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+              <sources>target/artifacts/milena-test-sources.jar</sources>
+              <javadoc>target/artifacts/milena-test-javadoc.jar</javadoc>
             </configuration>
           </execution>
           <execution>
@@ -792,8 +804,8 @@
             <configuration>
               <file>target/artifacts/milena-streams.jar</file>
               <pomFile>target/artifacts/milena-streams.pom</pomFile>
-              <sources>target/artifacts/milena-sources.jar</sources>
-              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+              <sources>target/artifacts/milena-streams-sources.jar</sources>
+              <javadoc>target/artifacts/milena-streams-javadoc.jar</javadoc>
             </configuration>
           </execution>
         </executions>
@@ -801,19 +813,30 @@
       <plugin>
         <artifactId>maven-deploy-plugin</artifactId>
         <version>3.1.4</version>
+        <configuration>
+          <skip>${maven.deploy.skip}</skip>
+          <repositoryId>${repository.id}</repositoryId>
+          <url>${repository.url}</url>
+        </configuration>
         <executions>
+          <execution>
+            <id>milena-bom</id>
+            <phase>deploy</phase>
+            <goals><goal>deploy-file</goal></goals>
+            <configuration>
+              <file>target/artifacts/milena-bom.pom</file>
+              <pomFile>target/artifacts/milena-bom.pom</pomFile>
+            </configuration>
+          </execution>
           <execution>
             <id>milena-test</id>
             <phase>deploy</phase>
             <goals><goal>deploy-file</goal></goals>
             <configuration>
-              <skip>${maven.deploy.skip}</skip>
-              <repositoryId>${repository.id}</repositoryId>
-              <url>${repository.url}</url>
               <file>target/artifacts/milena-test.jar</file>
               <pomFile>target/artifacts/milena-test.pom</pomFile>
-              <sources>target/artifacts/milena-sources.jar</sources>
-              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+              <sources>target/artifacts/milena-test-sources.jar</sources>
+              <javadoc>target/artifacts/milena-test-javadoc.jar</javadoc>
             </configuration>
           </execution>
           <execution>
@@ -821,13 +844,10 @@
             <phase>deploy</phase>
             <goals><goal>deploy-file</goal></goals>
             <configuration>
-              <skip>${maven.deploy.skip}</skip>
-              <repositoryId>${repository.id}</repositoryId>
-              <url>${repository.url}</url>
               <file>target/artifacts/milena-streams.jar</file>
               <pomFile>target/artifacts/milena-streams.pom</pomFile>
-              <sources>target/artifacts/milena-sources.jar</sources>
-              <javadoc>target/artifacts/milena-javadoc.jar</javadoc>
+              <sources>target/artifacts/milena-streams-sources.jar</sources>
+              <javadoc>target/artifacts/milena-streams-javadoc.jar</javadoc>
             </configuration>
           </execution>
         </executions>

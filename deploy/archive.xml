@@ -46,6 +46,7 @@
         <exclude>deploy/*.xml</exclude>
         <exclude>deploy/*.pom</exclude>
         <exclude>deploy/*.java</exclude>
+        <exclude>deploy/central-bundle</exclude>
         <exclude>deploy/debian/**</exclude>
         <exclude>deploy/helm/test</exclude>
         <exclude>deploy/image/**</exclude>

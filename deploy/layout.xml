@@ -1,8 +1,10 @@
 <!-- Assembles the runnable layout in target/. The pom calls this after it has built the jar. -->
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
+  <!-- Zip files store local time, so only a time without a zone gives the same bytes everywhere. -->
+  <presetdef name="fixed-jar"><jar modificationtime="2026-01-01T00:00:00"/></presetdef>
 
-  <target name="layout" depends="tools, node, class-archive, milena-test, milena-streams, for-ides, debian, tests, servers"/>
+  <target name="layout" depends="tools, node, class-archive, artifacts, milena-test, milena-streams, debian, tests, servers"/>
 
   <!-- Runs a second Maven with this one's settings, on a pom whose jars must never meet ours. -->
   <macrodef name="resolve">
@@ -48,14 +50,13 @@
       <regexpmapper from="([^/]*)$" to="lib/\1" handledirsep="true"/>
     </pathconvert>
     <delete file="${out}/milena.jar"/>
-    <jar destfile="${out}/milena.jar" filesetmanifest="merge"
-         modificationtime="${project.build.outputTimestamp}">
+    <fixed-jar destfile="${out}/milena.jar" filesetmanifest="merge">
       <zipfileset src="${out}/artifacts/milena.jar"/>
       <manifest>
         <attribute name="Main-Class" value="milena.cli.Launch"/>
         <attribute name="Class-Path" value="${class.path}"/>
       </manifest>
-    </jar>
+    </fixed-jar>
   </target>
 
   <!-- Lists the classes that a cluster loads, and makes this checkout's class-data archive. Without
@@ -88,74 +89,76 @@
     </exec>
   </target>
 
+  <!-- Packs the sources of the classes in a directory, and the Javadoc of their public API. -->
+  <macrodef name="document">
+    <attribute name="name"/>
+    <attribute name="classes"/>
+    <sequential>
+      <selector id="compiled"><present targetdir="@{classes}/milena"><globmapper from="*.java" to="*.class"/></present></selector>
+      <fixed-jar destfile="${out}/artifacts/@{name}-sources.jar">
+        <zipfileset dir="../src/main/java/milena" prefix="milena"><selector refid="compiled"/></zipfileset>
+        <fileset dir="../src/main/resources"><present targetdir="@{classes}"/></fileset>
+      </fixed-jar>
+      <javadoc destdir="${out}/apidocs/@{name}" classpathref="maven.compile.classpath" encoding="UTF-8" locale="en" failonerror="true"
+               additionalparam="-quiet -notimestamp -Xdoclint:all,-missing -J-Duser.language=en -J-XX:TieredStopAtLevel=1">
+        <fileset dir="../src/main/java/milena" includesfile="public-api.txt"><selector refid="compiled"/></fileset>
+      </javadoc>
+      <fixed-jar destfile="${out}/artifacts/@{name}-javadoc.jar" basedir="${out}/apidocs/@{name}"/>
+    </sequential>
+  </macrodef>
+
+  <!-- Makes an artifact of the selected files of milena, and whatever else its directory has. -->
+  <macrodef name="extract">
+    <attribute name="name"/>
+    <attribute name="module"/>
+    <element name="selection" implicit="true"/>
+    <sequential>
+      <copy todir="${out}/@{name}">
+        <fileset dir="${out}/classes" includes="META-INF/LICENSE META-INF/NOTICE"><selection/></fileset>
+      </copy>
+      <fixed-jar destfile="${out}/artifacts/@{name}.jar" basedir="${out}/@{name}">
+        <manifest>
+          <attribute name="Automatic-Module-Name" value="@{module}"/>
+          <attribute name="Implementation-Version" value="${project.version}"/>
+        </manifest>
+      </fixed-jar>
+      <document name="@{name}" classes="${out}/@{name}"/>
+    </sequential>
+  </macrodef>
+
+  <target name="artifacts">
+    <delete><fileset dir="${out}" includes="artifacts/milena-* milena-test/** milena-streams/** apidocs/**"/></delete>
+    <copy todir="${out}/artifacts"><fileset dir="." includes="*.pom"/><filterchain><expandproperties/></filterchain></copy>
+    <document name="milena" classes="${out}/classes"/>
+    <attachartifact file="${out}/artifacts/milena-sources.jar" type="jar" classifier="sources"/>
+    <attachartifact file="${out}/artifacts/milena-javadoc.jar" type="jar" classifier="javadoc"/>
+  </target>
+
   <!-- The test kit for nodes in another process: those of our classes that a test touches, and the
        node with its libraries as a bundle. KitArtifactIT checks that they need nothing else. -->
   <target name="milena-test">
-    <property name="packed" value="${out}/milena-test/milena/testkit/process/bundle.zip"/>
-    <delete dir="${out}/milena-test"/>
-    <zip destfile="${packed}" compress="false" modificationtime="${project.build.outputTimestamp}">
-      <file file="${out}/milena.jar"/>
-      <mappedresources>
-        <resources refid="libraries"/>
-        <regexpmapper from="([^/]*)$" to="lib/\1" handledirsep="true"/>
-      </mappedresources>
+    <property name="bundle" value="${out}/milena-test/milena/testkit/process/bundle.zip"/>
+    <zip destfile="${bundle}" compress="false" modificationtime="2026-01-01T00:00:00">
+      <fileset dir="${out}" includes="milena.jar lib/*.jar"/>
     </zip>
-    <checksum file="${packed}" algorithm="SHA-256" fileext=".sha"/>
-    <delete file="${out}/artifacts/milena-test.jar"/>
-    <jar destfile="${out}/artifacts/milena-test.jar" compress="false" basedir="${out}/milena-test"
-         modificationtime="${project.build.outputTimestamp}">
-      <zipfileset src="${out}/artifacts/milena.jar" excludes="milena/testkit/inside/**">
-        <include name="milena/testkit/**"/>
-        <include name="milena/node/MilenaNode*"/>
-        <include name="milena/node/NodeHandle.class"/>
-        <include name="milena/node/NodeExecutors.class"/>
-        <include name="milena/node/CannotStart.class"/>
-        <include name="milena/common/StartFailure.class"/>
-        <include name="milena/streams/Brokers.class"/>
-        <include name="META-INF/spring.factories"/>
-        <include name="META-INF/LICENSE"/>
-        <include name="META-INF/NOTICE"/>
-      </zipfileset>
-    </jar>
-    <copy file="milena-test.pom" todir="${out}/artifacts" overwrite="true">
-      <filterchain><expandproperties/></filterchain>
-    </copy>
+    <checksum file="${bundle}" algorithm="SHA-256" fileext=".sha"/>
+    <extract name="milena-test" module="milena.test">
+      <patternset includes="milena/testkit/** META-INF/spring.factories" excludes="milena/testkit/inside/**"/>
+      <patternset includes="milena/node/MilenaNode* milena/node/NodeHandle.class milena/node/NodeExecutors.class"/>
+      <patternset includes="milena/node/CannotStart.class milena/common/StartFailure.class milena/streams/Brokers.class"/>
+    </extract>
   </target>
 
   <!-- The streams over the Kafka port, without the broker. StreamsArtifactIT checks what they need. -->
   <target name="milena-streams">
     <exec executable="${java.home}/bin/java" failonerror="true">
-      <arg value="-XX:TieredStopAtLevel=1"/>
-      <arg file="StreamsClasses.java"/>
+      <arg line="-XX:TieredStopAtLevel=1 StreamsClasses.java"/>
       <arg file="${out}/artifacts/milena.jar"/>
       <arg file="${out}/milena-streams.txt"/>
     </exec>
-    <delete file="${out}/artifacts/milena-streams.jar"/>
-    <jar destfile="${out}/artifacts/milena-streams.jar" filesetmanifest="merge"
-         modificationtime="${project.build.outputTimestamp}">
-      <zipfileset src="${out}/artifacts/milena.jar" includesfile="${out}/milena-streams.txt"
-                  includes="reference.conf META-INF/MANIFEST.MF META-INF/LICENSE META-INF/NOTICE"/>
-    </jar>
-    <copy file="milena-streams.pom" todir="${out}/artifacts" overwrite="true">
-      <filterchain><expandproperties/></filterchain>
-    </copy>
-  </target>
-
-  <!-- All artifacts are published with the sources and the public API's Javadoc. -->
-  <target name="for-ides">
-    <jar destfile="${out}/artifacts/milena-sources.jar" modificationtime="${project.build.outputTimestamp}">
-      <fileset dir="../src/main/java"/>
-      <fileset dir="../src/main/resources"/>
-    </jar>
-    <attachartifact file="${out}/artifacts/milena-sources.jar" type="jar" classifier="sources"/>
-    <delete dir="${out}/apidocs"/>
-    <javadoc destdir="${out}/apidocs" classpathref="maven.compile.classpath" encoding="UTF-8"
-             additionalparam="-quiet -notimestamp -Xdoclint:all,-missing" failonerror="true">
-      <fileset dir="../src/main/java/milena" includesfile="public-api.txt"/>
-    </javadoc>
-    <jar destfile="${out}/artifacts/milena-javadoc.jar" basedir="${out}/apidocs"
-         modificationtime="${project.build.outputTimestamp}"/>
-    <attachartifact file="${out}/artifacts/milena-javadoc.jar" type="jar" classifier="javadoc"/>
+    <extract name="milena-streams" module="milena.streams">
+      <patternset includes="reference.conf" includesfile="${out}/milena-streams.txt"/>
+    </extract>
   </target>
 
   <!-- Kafka's tools and Connect, for bin/. The stamp tells bin/milena that they are complete. -->

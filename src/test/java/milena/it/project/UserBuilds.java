@@ -51,6 +51,7 @@ final class UserBuilds extends ExternalResource {
     install("milena", pom);
     install("milena-test", ARTIFACTS.resolve("milena-test.pom"));
     install("milena-streams", ARTIFACTS.resolve("milena-streams.pom"));
+    install("milena-bom", ARTIFACTS.resolve("milena-bom.pom"));
   }
 
   @Override
@@ -119,7 +120,9 @@ final class UserBuilds extends ExternalResource {
     Path directory = repository.resolve(Path.of("io", "milena", artifact, version));
     Files.createDirectories(directory);
     Files.copy(pom, directory.resolve(artifact + "-" + version + ".pom"));
-    Files.copy(
-        ARTIFACTS.resolve(artifact + ".jar"), directory.resolve(artifact + "-" + version + ".jar"));
+    Path jar = ARTIFACTS.resolve(artifact + ".jar");
+    if (Files.exists(jar)) {
+      Files.copy(jar, directory.resolve(artifact + "-" + version + ".jar"));
+    }
   }
 }
