@@ -3,6 +3,7 @@
 # Clients connect to 127.0.0.1:9092 from the host, and to milena-1:19092 from the network "milena".
 x-node: &node
   image: localhost/milena
+  pull_policy: never
   healthcheck:
     test: [CMD, wget, -qO-, "http://127.0.0.1:9404/health/ready"]
     interval: 2s

@@ -4,6 +4,7 @@ services:
   milena:
     build: .
     image: localhost/milena
+    pull_policy: build
     ports:
       - 127.0.0.1:9092:9092 # Kafka clients
       - 127.0.0.1:9404:9404 # console and metrics

@@ -35,6 +35,11 @@ say() {
   said=$1
 }
 
+# Whether the guard's name resolves to any pod. A hung node still accepts the connection.
+is_guard_reachable() {
+  LC_ALL=C wget -O- -t 1 -T 2 --no-proxy "http://$guard.$namespace.svc:$port/health/live" 2>&1 | grep -q ' connected\.$'
+}
+
 # Whether the API server is expected back. One that has never responded may be blocked for this pod.
 is_outage() {
   [ -z "$rejected" ] && { [ -n "$query" ] || [ "$now" -lt $((start + 120)) ]; }
@@ -46,7 +51,7 @@ guard_seen=$start
 was_spare=
 while sleep 2 && now=$(date +%s) && [ "$now" -lt "$end" ]; do
   # The guard's deletion ends the wait. A pod without access to the API server learns it from DNS.
-  if get api/v1 "/services/$guard" || is_outage || nc -z -w 2 "$guard.$namespace.svc" "$port" 2>/dev/null; then
+  if get api/v1 "/services/$guard" || is_outage || is_guard_reachable; then
     guard_seen=$now
   fi
   if [ "$rejected" = 404 ] || [ "$now" -ge $((guard_seen + 30)) ]; then

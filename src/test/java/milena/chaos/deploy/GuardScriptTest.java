@@ -33,6 +33,7 @@ public class GuardScriptTest extends JUnitSuite {
         case $url in
           *permanently=true) echo 'no: it is a controller'; return 8 ;;
           */stoppable*) node; return ;;
+          http://a-guard.ns.svc:9404/*) dns && echo 'Connecting to it... connected.' >&2; return ;;
         esac
         code=$(api "$url")
         [ -n "$code" ] || return 4
@@ -42,7 +43,7 @@ public class GuardScriptTest extends JUnitSuite {
       }
       KUBERNETES_SERVICE_PORT=443
       api() { echo 200; }
-      nc() { true; }
+      dns() { true; }
       replicas() { echo 3; }
       node() { echo yes; }
       """;
@@ -77,7 +78,7 @@ public class GuardScriptTest extends JUnitSuite {
   @Test
   public void anOutageOfTheApiServerAndDnsEndsNoWait() throws IOException {
     assertStopsSoonAfter(
-        MAX_WAIT_SECONDS, REMOVED, "api() { during 10 180 || echo 200; }", "nc() { false; }");
+        MAX_WAIT_SECONDS, REMOVED, "api() { during 10 180 || echo 200; }", "dns() { false; }");
   }
 
   @Test
@@ -91,15 +92,15 @@ public class GuardScriptTest extends JUnitSuite {
     assertStopsSoonAfter(20, NEEDED, "api() { during 0 20 && echo 200 || echo 404; }");
     // An uninstallation also revokes the token.
     assertStopsSoonAfter(
-        48, NEEDED, "api() { during 0 20 && echo 200 || echo 401; }", "nc() { during 0 20; }");
+        48, NEEDED, "api() { during 0 20 && echo 200 || echo 401; }", "dns() { during 0 20; }");
   }
 
   @Test
   public void withoutATokenOnlyALongDnsFailureEndsTheWait() throws IOException {
     Files.delete(token);
     assertStopsSoonAfter(0);
-    assertStopsSoonAfter(MAX_WAIT_SECONDS, NEEDED, "nc() { ! during 50 60; }");
-    assertStopsSoonAfter(78, NEEDED, "nc() { during 0 50; }");
+    assertStopsSoonAfter(MAX_WAIT_SECONDS, NEEDED, "dns() { ! during 50 60; }");
+    assertStopsSoonAfter(78, NEEDED, "dns() { during 0 50; }");
   }
 
   /** A pod that has overtaken this one shows as down only after some seconds. */
