@@ -985,13 +985,12 @@
             <configuration>
               <targetClasses>
                 <classes>milena.replication.*</classes>
-                <classes>milena.metadata.decision.DamageRepair*</classes>
+                <classes>milena.metadata.election.*</classes>
+                <classes>milena.metadata.recovery.*</classes>
                 <classes>milena.metadata.decision.*Election*</classes>
                 <classes>milena.metadata.decision.InSyncDecisions*</classes>
-                <classes>milena.metadata.decision.LeaderVerification*</classes>
                 <classes>milena.metadata.decision.LogEndWaits*</classes>
                 <classes>milena.metadata.decision.Recovery*</classes>
-                <classes>milena.metadata.decision.ReplicaEvidence*</classes>
                 <classes>milena.metadata.decision.ReturningReplicas*</classes>
                 <classes>milena.log.FoundLog*</classes>
                 <classes>milena.log.LogRecovery*</classes>
@@ -1010,16 +1009,17 @@
               </targetClasses>
               <targetTests>
                 <tests>milena.replication.*Test</tests>
-                <tests>milena.metadata.decision.*Test</tests>
+                <tests>milena.metadata.*Test</tests>
                 <tests>milena.log.*Test</tests>
                 <tests>milena.broker.partition.FollowerRepairTest</tests>
                 <tests>milena.broker.partition.PendingAppendsTest</tests>
                 <tests>milena.group.*Test</tests>
               </targetTests>
-              <!-- Random tests are slow, and what they detect changes with the code. -->
+              <!-- Random and exhaustive tests are slow, and what they detect changes with the code. -->
               <excludedTestClasses>
                 <tests>*FuzzTest</tests>
                 <tests>*SimulationTest</tests>
+                <tests>*.RecoveryModelTest</tests>
                 <tests>*.Random*Test</tests>
                 <tests>*.CompactionTest</tests>
                 <tests>*.LargeRecordsTest</tests>
