@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import milena.chaos.process.Loopback;
 import milena.chaos.process.NodeProcess;
+import milena.chaos.process.PreviousRelease;
 import milena.chaos.process.ProcessCluster;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
@@ -22,15 +22,14 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.KafkaStreams.State;
+import org.junit.BeforeClass;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
- * All nodes are restarted one after the other under load, and no client is told of it. With {@code
- * -Drolling.releases=FOLDER,FOLDER,...}, they begin with the release that was built in the first
- * folder, and go on to each of the others.
+ * Rolls a cluster under load from the previous release to this one and back, and no client notices.
  */
 @Category(Slow.class)
 public class RollingRestartIT extends JUnitSuite {
@@ -39,10 +38,17 @@ public class RollingRestartIT extends JUnitSuite {
   private static final int NODES = 3;
   private static final String GROUP = "rollers";
 
+  private static Path previous;
+
   @Rule public final SeedRule seeds = new SeedRule();
 
   private final History history = new History();
   private final List<TopicPartition> partitions = new ArrayList<>();
+
+  @BeforeClass
+  public static void buildThePreviousRelease() throws IOException {
+    previous = PreviousRelease.build();
+  }
 
   @Test
   public void noProducerIsToldAndNoRecordIsLost() throws Exception {
@@ -50,9 +56,8 @@ public class RollingRestartIT extends JUnitSuite {
     for (int partition = 0; partition < PARTITIONS; partition++) {
       partitions.add(new TopicPartition(TOPIC, partition));
     }
-    List<Path> releases = releases();
     try (ProcessCluster cluster = new ProcessCluster(NODES, new Loopback(home), home, Map.of())) {
-      cluster.nodes().forEach(node -> node.use(releases.get(0)));
+      cluster.nodes().forEach(node -> node.use(previous));
       cluster.startAll();
       try (Admin admin = cluster.admin()) {
         admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) NODES))).all().get();
@@ -61,7 +66,7 @@ public class RollingRestartIT extends JUnitSuite {
         clients.startMember(GROUP, "member", seeds.seed());
         Replicas replicas = new Replicas(admin, partitions);
         awaitRecords(replicas);
-        for (Path release : releases.subList(1, releases.size())) {
+        for (Path release : List.of(NodeProcess.PROJECT, previous)) {
           for (NodeProcess node : cluster.nodes()) {
             assertEquals("exit code of node " + node.id, 0, node.stop());
             node.use(release);
@@ -89,13 +94,6 @@ public class RollingRestartIT extends JUnitSuite {
     }
   }
 
-  private static List<Path> releases() {
-    String directories = System.getProperty("rolling.releases");
-    return directories == null
-        ? List.of(NodeProcess.PROJECT, NodeProcess.PROJECT)
-        : Arrays.stream(directories.split(",")).map(NodeProcess.PROJECT::resolve).toList();
-  }
-
   private static Path home() throws IOException {
     Path home = Path.of(System.getProperty("chaos.home", "target/chaos")).toAbsolutePath();
     return Files.createTempDirectory(Files.createDirectories(home), "rolling-");
@@ -105,28 +103,25 @@ public class RollingRestartIT extends JUnitSuite {
   @Test
   public void streamsCountEachRecordOnce() throws Exception {
     Path home = home();
-    List<Path> releases = releases();
     try (ProcessCluster cluster = new ProcessCluster(NODES, new Loopback(home), home, Map.of())) {
-      cluster.nodes().forEach(node -> node.use(releases.get(0)));
+      cluster.nodes().forEach(node -> node.use(previous));
       cluster.startAll();
       TeamClicks clicks = new TeamClicks(cluster.bootstrapServers(), NODES);
       try (KafkaStreams streams = clicks.start(home.resolve("state"))) {
         // With a node away, it could not create its own topics.
         assertTrue("it runs", ProcessCluster.await(180, () -> streams.state() == State.RUNNING));
         int window = 0;
-        for (Path release : releases.subList(1, releases.size())) {
-          for (NodeProcess node : cluster.nodes()) {
-            clicks.click(++window);
-            if (node.id % 2 == 0) {
-              node.kill();
-            } else {
-              node.stop();
-            }
-            node.use(release);
-            node.start();
-            assertTrue("node " + node.id + " is up", ProcessCluster.await(180, node::isUp));
-            assertTrue("all are counted", ProcessCluster.await(180, clicks::areCounted));
+        for (NodeProcess node : cluster.nodes()) {
+          clicks.click(++window);
+          if (node.id % 2 == 0) {
+            node.kill();
+          } else {
+            node.stop();
           }
+          node.use(NodeProcess.PROJECT);
+          node.start();
+          assertTrue("node " + node.id + " is up", ProcessCluster.await(180, node::isUp));
+          assertTrue("all are counted", ProcessCluster.await(180, clicks::areCounted));
         }
         assertTrue("it is " + streams.state(), streams.state().isRunningOrRebalancing());
       }
