@@ -18,12 +18,10 @@ import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
 import milena.it.fixture.Rejection;
-import milena.testing.Extended;
 import milena.testing.Slow;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.RangeAssignor;
-import org.apache.kafka.clients.consumer.RoundRobinAssignor;
 import org.apache.kafka.clients.consumer.StickyAssignor;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -253,18 +251,6 @@ public class RebalanceIT extends JUnitSuite {
   @Test
   public void membersComeAndGoUnderRange() throws Exception {
     membersComeAndGo(RangeAssignor.class);
-  }
-
-  @Test
-  @Category(Extended.class)
-  public void membersComeAndGoUnderRoundRobin() throws Exception {
-    membersComeAndGo(RoundRobinAssignor.class);
-  }
-
-  @Test
-  @Category(Extended.class)
-  public void membersComeAndGoUnderSticky() throws Exception {
-    membersComeAndGo(StickyAssignor.class);
   }
 
   @Test

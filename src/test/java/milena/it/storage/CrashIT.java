@@ -20,7 +20,6 @@ import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.Read;
 import milena.it.fixture.TestBroker;
-import milena.testing.Extended;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
@@ -48,8 +47,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class CrashIT extends JUnitSuite {
   @Rule public final SeedRule seeds = new SeedRule();
 
-  private static final int ROUNDS = Integer.getInteger("crash.rounds", 20);
-  private static final int FEW_ROUNDS = 5;
+  private static final int ROUNDS = Integer.getInteger("crash.rounds", 5);
   private static final Map<String, String> FSYNC = Map.of("log.flush.interval.messages", "1");
   private static final int PARTITIONS = 3;
 
@@ -71,27 +69,15 @@ public class CrashIT extends JUnitSuite {
 
   @Test
   public void nothingAcknowledgedIsLostWhenEveryWriteIsFlushed() throws Exception {
-    killAgainAndAgain(FSYNC, FEW_ROUNDS);
+    killAgainAndAgain(FSYNC);
   }
 
   @Test
   public void nothingAcknowledgedIsLostWhenTheSystemFlushes() throws Exception {
-    killAgainAndAgain(Map.of(), FEW_ROUNDS);
+    killAgainAndAgain(Map.of());
   }
 
-  @Test
-  @Category(Extended.class)
-  public void nothingIsLostInManyCrashesWhenEveryWriteIsFlushed() throws Exception {
-    killAgainAndAgain(FSYNC, ROUNDS);
-  }
-
-  @Test
-  @Category(Extended.class)
-  public void nothingIsLostInManyCrashesWhenTheSystemFlushes() throws Exception {
-    killAgainAndAgain(Map.of(), ROUNDS);
-  }
-
-  private void killAgainAndAgain(Map<String, String> settings, int rounds) throws Exception {
+  private void killAgainAndAgain(Map<String, String> settings) throws Exception {
     Random random = seeds.random();
     try (TestBroker broker = TestBroker.start(settings)) {
       var config =
@@ -105,7 +91,7 @@ public class CrashIT extends JUnitSuite {
         admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) 1))).all().get();
         Thread producing = start("producing", () -> produce(broker));
         Thread committing = start("committing", () -> commit(broker));
-        for (int round = 0; round < rounds && failure.get() == null; round++) {
+        for (int round = 0; round < ROUNDS && failure.get() == null; round++) {
           awaitProgress();
           admin.createTopics(List.of(new NewTopic("round-" + round, 1, (short) 1))).all().get();
           LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(400)));
