@@ -886,14 +886,6 @@
       </properties>
     </profile>
     <profile>
-      <!-- Runs all tests but the extended ones, which CI has a second job for. -->
-      <id>ci</id>
-      <properties>
-        <fastOnly>false</fastOnly>
-        <excludedGroups>milena.testing.Extended</excludedGroups>
-      </properties>
-    </profile>
-    <profile>
       <!-- Runs all tests with new seeds, more fuzzing and more simulated power losses. -->
       <id>long</id>
       <properties>

@@ -20,7 +20,7 @@ jobs:
       matrix:
         option: ["", --all]
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     # .ci/run installs Debian's packages. The chaos and Kubernetes tests create namespaces and mounts.
     container:
       image: debian:12
@@ -31,6 +31,9 @@ jobs:
           apt-get update -q
           apt-get install -qy --no-install-recommends bzip2 ca-certificates curl git maven openjdk-17-jdk-headless procps
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # for the previous release, and the rotation of the extended tests
+      - run: git config --global --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -17,6 +17,8 @@
     <module>pekko</module>
     <module>streams</module>
     <module>client</module>
+    <module>sharding</module>
+    <module>embedding</module>
   </modules>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

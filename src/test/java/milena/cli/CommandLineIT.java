@@ -174,7 +174,7 @@ public class CommandLineIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void twoDevsShareAMachineAndNoNodeOutlivesAKilledOne() throws Exception {
     Process first = milena("dev", "--port", "0");
     Process second = milena("dev", "--nodes", "2", "--port", "" + freePortsForThree());
@@ -195,7 +195,7 @@ public class CommandLineIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void theClassArchiveIsGivenUpWhenItsNodeExits() throws Exception {
     Path java = folder.newFolder("jdk", "bin").toPath().resolve("java");
     Files.writeString(java, "#!/bin/sh\necho dumping\nexec sleep " + TIMEOUT_SECONDS + "\n");
@@ -214,7 +214,7 @@ public class CommandLineIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void devStopsIfANodeCantStart() throws Exception {
     int port = freePortsForThree();
     try (ServerSocket taken = new ServerSocket(port + 1, 1, InetAddress.getByName("127.0.0.1"))) {

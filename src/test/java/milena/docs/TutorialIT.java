@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import milena.node.FreePorts;
-import milena.testing.Extended;
 import milena.testing.ShortLivedNodes;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Before;
 import org.junit.Rule;
@@ -25,7 +25,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Runs the {@code bash} blocks of docs/tutorial.md in one shell, on free ports. Every command must
  * succeed, and a {@code text} block must be the end of the preceding block's standard output.
  */
-@Category(Extended.class)
+@Category(Slow.class)
 public class TutorialIT extends JUnitSuite {
   private static final Pattern BLOCK = Pattern.compile("(?s)```(bash|text)\n(.*?)```");
   private static final Pattern PORT = Pattern.compile("\\b9\\d{3}\\b");

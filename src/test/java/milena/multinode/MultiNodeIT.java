@@ -19,7 +19,7 @@ public class MultiNodeIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Recovery.class)
   public void streamsOutliveACutAndARollingRestart() throws Exception {
     Launcher.run(CutAndRestarts.class, folder.getRoot().toPath());
   }

@@ -7,7 +7,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
-import milena.testing.Extended;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -112,7 +111,7 @@ public class ReplicationSimulationTest extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Slow.class)
   public void everySeededBugIsFound() {
     Set<Bug> bugs = EnumSet.complementOf(EnumSet.of(Bug.NONE));
     assertEquals(

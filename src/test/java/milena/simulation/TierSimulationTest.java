@@ -6,7 +6,6 @@ import static org.junit.Assert.assertTrue;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import milena.testing.Extended;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -55,7 +54,7 @@ public class TierSimulationTest extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Slow.class)
   public void everySeededBugIsFound() {
     Set<TierBug> bugs = EnumSet.complementOf(EnumSet.of(TierBug.NONE));
     assertEquals(

@@ -20,6 +20,7 @@ import milena.chaos.process.NodeProcess;
 import milena.chaos.process.Shell;
 import milena.it.fixture.Await;
 import milena.testing.Extended;
+import milena.testing.Slow;
 import org.junit.After;
 import org.junit.AfterClass;
 import org.junit.Before;
@@ -30,9 +31,9 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Runs the image and the chart under load, with Podman and Kubernetes' own controllers. {@code
- * deploy/helm/test} installs those, and includes the long cases.
+ * deploy/helm/test} installs those.
  */
-@Category(Extended.class)
+@Category(Slow.class)
 public class KubernetesIT extends JUnitSuite {
   private static final String CHART = "deploy/helm/milena";
   private static final String RESTART = "podAnnotations.round=";
@@ -105,6 +106,7 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.ChartGrowth.class)
   public void onePodGrowsToThree() throws Exception {
     install(CHART, "replicaCount=1", "config.offsets.topic.num.partitions=2");
     milena.run("topics", "create", "single", "--partitions", 2);
@@ -146,6 +148,7 @@ public class KubernetesIT extends JUnitSuite {
 
   /** The library of {@link HelmChartTest} renders neither hooks nor notes. */
   @Test
+  @Category(Extended.ChartGrowth.class)
   public void aReinstallationKeepsItsSecrets() {
     Command install =
         helm("tls.enabled=true", "sasl.enabled=true", "sasl.users={ann}", "replicaCount=0")
@@ -164,8 +167,8 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.ChartRollback.class)
   public void anAutomaticRollbackKeepsTheQuorum() throws Exception {
-    assumeTrue(Boolean.getBoolean("long"));
     install(CHART, "replicaCount=1");
     milena.run("topics", "create", "single");
 
@@ -194,8 +197,8 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.ChartGuard.class)
   public void podsGuardTheClusterWithoutHelm() throws Exception {
-    assumeTrue(Boolean.getBoolean("long"));
     install(CHART, "replicaCount=4");
     milena.run("topics", "create", "orders", "--partitions", 4);
 
@@ -219,8 +222,8 @@ public class KubernetesIT extends JUnitSuite {
 
   /** The steps of docs/kubernetes.md. */
   @Test
+  @Category(Extended.ChartRollback.class)
   public void aClusterWithoutAQuorumIsRecovered() throws Exception {
-    assumeTrue(Boolean.getBoolean("long"));
     install(CHART);
     milena.run("topics", "create", "orders");
     milena.run("produce", "orders", "before");
@@ -245,8 +248,8 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.ChartScaling.class)
   public void aReleaseOfTheEarlierChartScalesAndLosesAVolume() throws Exception {
-    assumeTrue(Boolean.getBoolean("long"));
     Command.of("sh", "-c", "git archive 0721c19 $0 | tar -x -C $1").run(CHART, home);
     String version =
         api.tool("helm").run("show", "chart", CHART).replaceAll("(?s).*appVersion: (\\S+).*", "$1");
@@ -276,8 +279,8 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.ChartGuard.class)
   public void aRolloutWaitsWhileTheClusterNeedsThePod() throws Exception {
-    assumeTrue(Boolean.getBoolean("long"));
     install(CHART);
     milena.run("topics", "create", "orders", "--partitions", 3);
 
@@ -302,9 +305,26 @@ public class KubernetesIT extends JUnitSuite {
     Await.until("all pods have stopped", () -> api.list("pods").isEmpty());
   }
 
+  /** A pod that cannot reach its guard's Service gives up after 30 s, as for an uninstallation. */
   @Test
+  @Category(Extended.ChartScaling.class)
+  public void aPodWithoutAccessToTheApiServerWaitsUntilTheUninstallation() throws Exception {
+    install(CHART, "rbac.create=false", "upgrade.maxWaitSeconds=1000");
+    keepPending("a-milena-0");
+    kubectl.run("delete", "pod/a-milena-1", "--wait=false");
+    awaitLogged("a-milena-1", "Not stopping yet: the quorum needs this node");
+    Command.Result stop =
+        kubectl.attempt("wait", "--for=delete", "pod/a-milena-1", "--timeout=50s");
+    assertTrue(stop.output(), stop.output().contains("timed out"));
+    milena.run("topics", "create", "meanwhile", "--replication-factor", 2);
+
+    api.tool("helm").run("uninstall", "a");
+    Await.until("all pods have stopped", () -> api.list("pods").isEmpty());
+  }
+
+  @Test
+  @Category(Extended.ChartSecurity.class)
   public void aRunningReleaseGetsTlsAndUsers() throws Exception {
-    assumeTrue(Boolean.getBoolean("long"));
     install(CHART);
     milena.run("topics", "create", "orders", "--partitions", 3);
     String[] secure = {
@@ -333,8 +353,8 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
+  @Category(Extended.ChartSecurity.class)
   public void dedicatedControllersServeASecureRelease() throws Exception {
-    assumeTrue(Boolean.getBoolean("long"));
     install(
         CHART,
         "dedicatedControllers.enabled=true",

@@ -124,7 +124,7 @@ public class AlpakkaParityIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Parity.class)
   public void aSinkNeedsNoMoreHeapThanAlpakkas() throws Exception {
     Target target = new Target(system, clients, Optional.empty());
     Map<String, Outcome> alpakka = Scenarios.forAlpakka().runAlone("SinkHeapCases", target);

@@ -28,7 +28,7 @@ public class DifferentialIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Parity.class)
   public void threeNodesRespondLikeKafka() {
     compare(3, 2);
   }

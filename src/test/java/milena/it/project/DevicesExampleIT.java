@@ -24,7 +24,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The example that bridges MQTT devices, with a real mosquitto. */
-@Category(Extended.class)
+@Category(Extended.Examples.class)
 public class DevicesExampleIT extends JUnitSuite {
   private static final String RUN = TestBroker.PROJECT.resolve("examples/run").toString();
   private static final Pattern ADDRESSES =

@@ -35,7 +35,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Examples.class)
   public void entitiesFollowTheirPartitionsWhenANodeIsKilled() {
     run("accounts")
         .printed(
@@ -45,7 +45,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Examples.class)
   public void aProjectionStoresEachRecordOnce() {
     run("projection").printed("300 rows for 300 sales, after 6 failures.");
   }
@@ -56,7 +56,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Examples.class)
   public void aLogIsFollowedAndCounted() {
     run("weblog").printed("1000 lines counted.");
     StockTool nothing = run("weblog", "nowhere.log");
@@ -65,7 +65,7 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Examples.class)
   public void aFileOfYoursIsCountedUntilYouStopIt() throws IOException {
     Path file = Files.createTempFile("access", ".log");
     Files.writeString(file, "a GET / 200\n\nb GET / 404\nc GET / 200\n");
@@ -81,20 +81,20 @@ public class ExamplesIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Examples.class)
   public void clicksAreCountedByWindow() {
     run("activity").printed("clicks counted in");
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Examples.class)
   public void oldInvoicesAreReadAndAnIncompatibleSchemaIsRejected() {
     run("invoices")
         .printed("Release 3 is rejected", "/cents", "Cents by currency: {EUR=2000, USD=400}");
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Examples.class)
   public void threeLanguagesShareATopic() {
     Installed.require("node", "--version");
     Installed.require("npm", "--version");

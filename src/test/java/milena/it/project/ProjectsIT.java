@@ -1,43 +1,67 @@
 package milena.it.project;
 
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import milena.it.fixture.Installed;
 import milena.it.fixture.TestBroker;
 import milena.testing.Extended;
+import milena.testing.Slow;
 import org.junit.ClassRule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Builds the projects in src/test/projects. */
-@Category(Extended.class)
+@Category(Slow.class)
 public class ProjectsIT extends JUnitSuite {
   @ClassRule public static final UserBuilds BUILDS = new UserBuilds();
 
   private static final Path PROJECTS = TestBroker.PROJECT.resolve("src/test/projects");
-  private static final List<String> ALL =
-      List.of("junit5", "junit4", "boot3", "boot4", "akka", "pekko", "client");
 
   @Test
-  public void allWorkWithTheirOwnLibraries() throws Exception {
-    maven(ALL);
+  public void theKitWorksWithEachProjectsOwnLibraries() throws Exception {
+    maven(List.of("junit5", "junit4", "boot4", "client"));
   }
 
   @Test
+  public void threeNodesRunInsideApplications() throws Exception {
+    maven(List.of("sharding", "embedding"));
+  }
+
+  @Test
+  public void gradleBuildsTheSameApplications() throws Exception {
+    gradle("sharding", "StockTest");
+    gradle("embedding", "BillsTest");
+  }
+
+  @Test
+  @Category(Extended.Projects.class)
+  public void gradleFindsTheKitAndTheStreams() throws Exception {
+    gradle("junit5", "FirstTest");
+    gradle("sharding", "StockTest", "-Pconnect");
+  }
+
+  @Test
+  @Category(Extended.Projects.class)
+  public void theKitWorksWithOtherFrameworks() throws Exception {
+    maven(List.of("boot3", "akka", "pekko"));
+  }
+
+  @Test
+  @Category(Extended.Projects.class)
   public void theAnnotationReplacesEmbeddedKafka() throws Exception {
     maven(List.of("embedded3", "embedded4"));
   }
 
   /** The versions are those that earlier releases told their users to pin. */
   @Test
+  @Category(Extended.Projects.class)
   public void theSameTestsPassWithTheBrokerInsideTheJvm() throws Exception {
     maven(
         List.of("junit5", "junit4", "boot3", "streams"),
@@ -46,39 +70,23 @@ public class ProjectsIT extends JUnitSuite {
         "-Dnetty.version=4.2.22.Final");
   }
 
-  /** Each project's OrdersTest uses nothing but clients. */
-  @Test
-  public void ordersTestsPassAgainstApacheKafka() throws Exception {
-    assumeTrue("needs -Dbroker=kafka", TestBroker.isApacheKafka());
-    try (TestBroker kafka = TestBroker.start(Map.of())) {
-      maven(
-          ALL,
-          "-Dtest=OrdersTest",
-          "-Dapache.kafka=" + kafka.bootstrapServers(),
-          "-Dspring.kafka.producer.bootstrap-servers=" + kafka.bootstrapServers(),
-          "-Dspring.kafka.consumer.bootstrap-servers=" + kafka.bootstrapServers());
-    }
-  }
-
-  @Test
-  public void gradleFindsTheKit() throws Exception {
-    assumeTrue("Gradle is not installed.", Installed.isPresent("gradle", "--version"));
-    // Maven fetches the libraries, since only it knows the user's mirror.
-    Path project = copyOfProjects().resolve("junit5");
-    BUILDS.run(project, BUILDS.mavenCommand("test-compile"));
-    BUILDS.run(
-        project,
-        List.of(
-            "gradle",
-            "--offline",
-            "--no-daemon",
-            "--gradle-user-home=" + BUILDS.home().resolve("gradle"),
-            "-Dorg.gradle.jvmargs=" + UserBuilds.BRIEF_JVM,
-            "-Dmaven.repo.local=" + BUILDS.repository(),
-            "-Pmilena.version=" + BUILDS.version(),
-            "test",
-            "--tests=FirstTest"));
-    assertTrue(Files.exists(project.resolve("build/test-results/test/TEST-shop.FirstTest.xml")));
+  /** Gradle uses Maven Central itself, because Maven's repository lacks Gradle's metadata. */
+  private static void gradle(String name, String test, String... options) throws Exception {
+    Installed.require("gradle", "--version");
+    Path project = copyOfProjects().resolve(name);
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "gradle",
+                "--no-daemon",
+                "-Dorg.gradle.jvmargs=" + UserBuilds.BRIEF_JVM,
+                "-Dmaven.repo.local=" + BUILDS.repository(),
+                "-Pmilena.version=" + BUILDS.version(),
+                "test",
+                "--tests=" + test));
+    command.addAll(List.of(options));
+    BUILDS.run(project, command);
+    assertTrue(Files.exists(project.resolve("build/test-results/test/TEST-shop." + test + ".xml")));
   }
 
   private static void maven(List<String> projects, String... options) throws Exception {

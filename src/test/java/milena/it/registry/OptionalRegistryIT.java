@@ -24,7 +24,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Runs an application that embeds a node, and has none of the libraries for schemas. */
-@Category(Extended.class)
+@Category(Extended.Tools.class)
 public class OptionalRegistryIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 

@@ -29,7 +29,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** {@code milena schemas}, {@code produce --encode} and the decoding of {@code consume}. */
-@Category(Extended.class)
+@Category(Extended.Tools.class)
 public class SchemaToolsIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 

@@ -49,7 +49,7 @@ public class ToolsIT extends JUnitSuite {
 
   /** They are for any cluster that speaks Kafka's protocol. */
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void theSameDayWithApacheKafka() throws IOException {
     try (TestBroker kafka = TestBroker.start(TestBroker.Kind.APACHE_KAFKA, Map.of())) {
       spendADayWith(kafka);
@@ -289,7 +289,7 @@ public class ToolsIT extends JUnitSuite {
 
   /** The options that all verbs of a noun have may stand before the verb. */
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void whatTheVerbIsNotToldTheNounMayBe() throws IOException {
     String bootstrap = milena.bootstrapServers();
     ToolProcess.milena("", "topics", "-b", bootstrap, "create", "early").printed("Created early.");
@@ -307,7 +307,7 @@ public class ToolsIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void everyResponseIsThereForPrograms() throws IOException {
     assertEquals("told", respond("topics", "create", "told", "-p", "2").at("/created/0").asText());
     assertEquals(
@@ -380,7 +380,7 @@ public class ToolsIT extends JUnitSuite {
 
   /** On a terminal, which {@code script} pretends to be. */
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void longWorkTellsHowFarItIs() throws IOException {
     run(milena, "topics", "create", "slow").succeeded();
     run(milena, "topics", "create", "long").succeeded();
@@ -409,7 +409,7 @@ public class ToolsIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void shellsCompleteCommandsAndTheirOptions() {
     String script = script("completion").succeeded();
     assertEquals("topics", completed(script, "milena", "top"));

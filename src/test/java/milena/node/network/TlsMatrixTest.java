@@ -86,7 +86,7 @@ public class TlsMatrixTest extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Parity.class)
   public void combinationsWorkAsInKafka() throws Exception {
     Random random = seeds.random();
     for (int i = 0; i < Integer.getInteger("tls.setups", 15); i++) {

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Set;
 import milena.simulation.SeededBugs;
 import milena.simulation.Violation;
+import milena.testing.SeedRule;
+import org.junit.Rule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -18,10 +20,12 @@ import org.scalatestplus.junit.JUnitSuite;
 public class MirrorSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
 
+  @Rule public final SeedRule seeds = new SeedRule();
+
   @Test
   public void noFaultBreaksAnInvariant() {
     long offsets = 0;
-    for (long seed = 0; seed < WORLDS; seed++) {
+    for (long seed = seeds.seed(); seed < seeds.seed() + WORLDS; seed++) {
       try {
         offsets += new MirrorWorld(seed).run();
       } catch (RuntimeException | Violation e) {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.registry.RegistryCalls;
 import milena.schemas.core.format.Framing;
-import milena.testing.Extended;
+import milena.testing.Slow;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -35,7 +35,7 @@ import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The jar of {@code milena-test}, alone on a program's class path. */
-@Category(Extended.class)
+@Category(Slow.class)
 public class KitArtifactIT extends JUnitSuite {
   private static final String JAR = "target/artifacts/milena-test.jar";
 

@@ -90,7 +90,7 @@ public class RackPlansIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void aBrokerThatIsDownDoesNotCostAPartitionItsSecondRack() throws Exception {
     try (MilenaCluster cluster = start("a", "a", "b", "b");
         Admin admin = admin(cluster)) {
@@ -114,7 +114,7 @@ public class RackPlansIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Tools.class)
   public void aLostRackCanBeDrainedWithAThrottle() throws Exception {
     try (MilenaCluster cluster = start("a", "a", "a", "b", "b");
         Admin admin = admin(cluster)) {

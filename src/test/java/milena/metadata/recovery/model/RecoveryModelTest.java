@@ -69,14 +69,14 @@ public class RecoveryModelTest extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Recovery.class)
   public void oneWriteAndTwoLosses() {
     new Exploration(1, new Budget(1, 0, 3, 2));
     new Exploration(2, new Budget(1, 0, 3, 2));
   }
 
   @Test
-  @Category(Extended.class)
+  @Category(Extended.Recovery.class)
   public void twoWritesAndOneLoss() {
     new Exploration(1, new Budget(2, 0, 3, 1), step(STOP, 3));
     new Exploration(1, new Budget(2, 0, 3, 1), step(WRITE, 1), step(FETCH, 3), step(STOP, 1));

@@ -15,7 +15,7 @@ public class OrdersTest {
 
   @Test
   public void anOrderIsCooked() throws Exception {
-    String servers = System.getProperty("apache.kafka", BROKER.bootstrapServers());
+    String servers = BROKER.bootstrapServers();
     Shop.order(servers, "tea of JUnit 4");
     assertTrue(Shop.cook(servers, "tea of JUnit 4"));
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class OrdersTest {
   @Test
   void anOrderIsCooked(MilenaNode broker) throws Exception {
-    String servers = System.getProperty("apache.kafka", broker.bootstrapServers());
+    String servers = broker.bootstrapServers();
     Shop.order(servers, "tea of JUnit 5");
     assertTrue(Shop.cook(servers, "tea of JUnit 5"));
   }

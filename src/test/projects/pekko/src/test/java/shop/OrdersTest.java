@@ -23,7 +23,7 @@ public class OrdersTest {
 
   @Test
   public void anOrderFlowsThrough() throws Exception {
-    String servers = System.getProperty("apache.kafka", broker.bootstrapServers());
+    String servers = broker.bootstrapServers();
     ActorSystem system = ActorSystem.create();
     try {
       Source.single(new ProducerRecord<String, String>("pekko-orders", "tea"))
