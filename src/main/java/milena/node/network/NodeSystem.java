@@ -10,6 +10,8 @@ import akka.remote.RemoteSettings;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,23 +74,37 @@ public final class NodeSystem {
                     port.isPresent() ? RemotingMailbox.class : DialingMailbox.class))
             .withFallback(forAkka(config, remoting, roles))
             .resolve();
-    ActorSystemSetup setup =
-        ActorSystemSetup.create(BootstrapSetup.create(whole).withClassloader(CLASS_PATH), names);
-    ActorSystem<T> system =
-        ActorSystem.create(
-            Behaviors.setup(
-                context -> {
-                  ReplyAddresses.makeUnique(context.getSystem());
-                  return guardian;
-                }),
-            NAME,
-            port.map(RemotingMailbox.PortSetup::new).map(setup::withSetup).orElse(setup));
+    ActorSystem<T> system = create(guardian, whole, names, port);
     if (port.isPresent() && !port.get().carriesRemoting()) {
       system.terminate();
       throw new StartFailure(
           "This version of Akka opens a port of its own, which Milena can't secure.");
     }
     return system;
+  }
+
+  private static <T> ActorSystem<T> create(
+      Behavior<T> guardian, Config config, ControllerNames names, Optional<NodePort> port) {
+    List<String> loggers = new ArrayList<>(config.getStringList("akka.loggers"));
+    loggers.add(0, SystemCreation.FirstActor.class.getName());
+    Config whole = config.withValue("akka.loggers", ConfigValueFactory.fromIterable(loggers));
+    SystemCreation creation = new SystemCreation();
+    ActorSystemSetup setup =
+        ActorSystemSetup.create(
+            BootstrapSetup.create(whole).withClassloader(CLASS_PATH), names, creation);
+    try {
+      return ActorSystem.create(
+          Behaviors.setup(
+              context -> {
+                ReplyAddresses.makeUnique(context.getSystem());
+                return guardian;
+              }),
+          NAME,
+          port.map(RemotingMailbox.PortSetup::new).map(setup::withSetup).orElse(setup));
+    } catch (LinkageError | VirtualMachineError fatal) {
+      creation.abort();
+      throw fatal;
+    }
   }
 
   private static Config forAkka(Config config, Remoting remoting, List<String> roles) {

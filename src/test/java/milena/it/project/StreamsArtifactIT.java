@@ -60,6 +60,7 @@ public class StreamsArtifactIT extends JUnitSuite {
     NODE_BEFORE_SERIALIZER(MILENA, SERIALIZER),
     NODE_AFTER_SERIALIZER(SERIALIZER, MILENA),
     NODE_MIXED_JACKSON("com.fasterxml.jackson.core:jackson-databind:2.19.2", MILENA),
+    NODE_NEW_AGRONA("org.agrona:agrona:2.2.4", MILENA),
     NODE_OLD_LOGBACK(OLD_LOGBACK, MILENA);
 
     private final List<String> dependencies;
@@ -198,6 +199,13 @@ public class StreamsArtifactIT extends JUnitSuite {
             "jackson-core 2.19.2",
             "pin com.fasterxml.jackson:jackson-bom:",
             "node: ok");
+  }
+
+  @Test
+  public void aFatalErrorInTheCreationOfTheActorSystemLeavesNoThread() throws IOException {
+    Application.NODE_NEW_AGRONA
+        .run(EntryPoints.class, "node")
+        .printed("node: milena.node.CannotStart", "agrona", "If the error names another library");
   }
 
   @Test
