@@ -27,9 +27,6 @@ public final class Libraries {
   /** The console and the schema registry call methods of this version. */
   private static final String COMPLETE_JACKSON = "2.19";
 
-  /** With older versions, the schema registry can't register any schema. */
-  private static final String OLDEST_REGISTRY_JACKSON = "2.16";
-
   private Libraries() {}
 
   /**
@@ -71,22 +68,18 @@ public final class Libraries {
     }
   }
 
-  /**
-   * Checks Jackson for a node with an HTTP port. The broker itself runs with Akka's version.
-   *
-   * @throws CannotStart when the schema registry would be of no use
-   */
-  static void requireForHttp(boolean hasRegistry) {
+  /** The broker, and much of the schema registry, also run with Akka's older Jackson. */
+  static void warnOfOldJackson() {
     String jackson = jacksonVersion("core/jackson-databind");
-    String advice =
-        ("The console and the schema registry need Jackson %s or later, but this application's"
-                + " build has chosen %s. Import io.milena:milena-bom, or pin"
-                + " com.fasterxml.jackson:jackson-bom:%s.")
-            .formatted(COMPLETE_JACKSON, jackson, JACKSON);
-    if (hasRegistry && compareMinor(jackson, OLDEST_REGISTRY_JACKSON) < 0) {
-      throw new CannotStart(advice);
-    } else if (compareMinor(jackson, COMPLETE_JACKSON) < 0) {
-      LoggerFactory.getLogger(Libraries.class).warn(advice);
+    if (compareMinor(jackson, COMPLETE_JACKSON) < 0) {
+      LoggerFactory.getLogger(Libraries.class)
+          .warn(
+              "The console and JSON schemas need Jackson {} or later, but this application's build"
+                  + " has chosen {}. Import io.milena:milena-bom, or pin"
+                  + " com.fasterxml.jackson:jackson-bom:{}.",
+              COMPLETE_JACKSON,
+              jackson,
+              JACKSON);
     }
   }
 
@@ -97,9 +90,10 @@ public final class Libraries {
   static String conflictAdvice() {
     return ("The versions of this application's libraries probably conflict. It has"
             + " jackson-annotations %s, jackson-core %s, jackson-databind %s and"
-            + " jackson-dataformat-cbor %s. Import io.milena:milena-bom, or pin"
-            + " com.fasterxml.jackson:jackson-bom:%s, %s:%s, io.netty:netty-bom:%s and"
-            + " org.apache.kafka:kafka-clients:%s")
+            + " jackson-dataformat-cbor %s. Remove your own versions of Jackson, Akka, Netty and"
+            + " Kafka, and import io.milena:milena-bom or pin com.fasterxml.jackson:jackson-bom:%s,"
+            + " %s:%s, io.netty:netty-bom:%s and org.apache.kafka:kafka-clients:%s. If the error"
+            + " names another library, pin the version that Milena's dependency tree has")
         .formatted(
             jacksonVersion("core/jackson-annotations"),
             jacksonVersion("core/jackson-core"),

@@ -172,7 +172,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     BrokerConfig settings = config.broker();
     boolean hasHttp = HttpSettings.of(config.local()).isPresent();
     if (hasHttp || config.rest().isPresent()) {
-      Libraries.requireForHttp(config.rest().isPresent());
+      Libraries.warnOfOldJackson();
     }
     NativeLibraries.chooseDirectory(settings.directories().logs());
     EncryptedDisks disks = EncryptedDisks.check(settings, config.local());

@@ -186,7 +186,7 @@ public class StreamsArtifactIT extends JUnitSuite {
     Application.NODE_BEFORE_SERIALIZER.run(EntryPoints.class, "cluster").printed("cluster: ok");
     Application.NODE_AFTER_SERIALIZER
         .run(EntryPoints.class, "cluster", "schemas")
-        .printed("cluster: ok", "has chosen 2.13.5. Import io.milena:milena-bom");
+        .printed("cluster: ok", "schemas: ok");
   }
 
   /** The error breaks Akka's remoting, and the application has no logging backend. */
