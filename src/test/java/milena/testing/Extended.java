@@ -33,4 +33,14 @@ public final class Extended {
   public interface ChartSecurity extends Slow {}
 
   public interface Publishing extends Slow {}
+
+  public interface ChartRecovery extends Slow {}
+
+  public interface Gradle extends Slow {}
+
+  public interface ChartRollout extends Slow {}
+
+  public interface Embedded extends Slow {}
+
+  public interface ChartControllers extends Slow {}
 }

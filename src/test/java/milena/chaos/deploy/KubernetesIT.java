@@ -222,7 +222,7 @@ public class KubernetesIT extends JUnitSuite {
 
   /** The steps of docs/kubernetes.md. */
   @Test
-  @Category(Extended.ChartRollback.class)
+  @Category(Extended.ChartRecovery.class)
   public void aClusterWithoutAQuorumIsRecovered() throws Exception {
     install(CHART);
     milena.run("topics", "create", "orders");
@@ -279,7 +279,7 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.ChartGuard.class)
+  @Category(Extended.ChartRollout.class)
   public void aRolloutWaitsWhileTheClusterNeedsThePod() throws Exception {
     install(CHART);
     milena.run("topics", "create", "orders", "--partitions", 3);
@@ -307,7 +307,7 @@ public class KubernetesIT extends JUnitSuite {
 
   /** A pod that cannot reach its guard's Service gives up after 30 s, as for an uninstallation. */
   @Test
-  @Category(Extended.ChartScaling.class)
+  @Category(Extended.ChartRecovery.class)
   public void aPodWithoutAccessToTheApiServerWaitsUntilTheUninstallation() throws Exception {
     install(CHART, "rbac.create=false", "upgrade.maxWaitSeconds=1000");
     keepPending("a-milena-0");
@@ -353,7 +353,7 @@ public class KubernetesIT extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.ChartSecurity.class)
+  @Category(Extended.ChartControllers.class)
   public void dedicatedControllersServeASecureRelease() throws Exception {
     install(
         CHART,

@@ -113,6 +113,7 @@ public class AlpakkaParityIT extends JUnitSuite {
 
   /** Here the settings name bootstrap servers, so nothing but the imports differs. */
   @Test
+  @Category(Extended.Parity.class)
   public void againstApacheKafka() throws Exception {
     try (TestBroker kafka = TestBroker.start(TestBroker.Kind.APACHE_KAFKA, BROKER_SETTINGS);
         TestClients kafkaClients = new TestClients(kafka.bootstrapServers())) {

@@ -26,7 +26,7 @@ public class ProjectsIT extends JUnitSuite {
 
   @Test
   public void theKitWorksWithEachProjectsOwnLibraries() throws Exception {
-    maven(List.of("junit5", "junit4", "boot4", "client"));
+    maven(List.of("junit5", "client"));
   }
 
   @Test
@@ -35,13 +35,18 @@ public class ProjectsIT extends JUnitSuite {
   }
 
   @Test
-  public void gradleBuildsTheSameApplications() throws Exception {
+  public void gradleBuildsTheShardedApplication() throws Exception {
     gradle("sharding", "StockTest");
+  }
+
+  @Test
+  @Category(Extended.Gradle.class)
+  public void gradleBuildsTheSpringBootApplication() throws Exception {
     gradle("embedding", "BillsTest");
   }
 
   @Test
-  @Category(Extended.Projects.class)
+  @Category(Extended.Gradle.class)
   public void gradleFindsTheKitAndTheStreams() throws Exception {
     gradle("junit5", "FirstTest");
     gradle("sharding", "StockTest", "-Pconnect");
@@ -50,7 +55,7 @@ public class ProjectsIT extends JUnitSuite {
   @Test
   @Category(Extended.Projects.class)
   public void theKitWorksWithOtherFrameworks() throws Exception {
-    maven(List.of("boot3", "akka", "pekko"));
+    maven(List.of("junit4", "boot3", "boot4", "akka", "pekko"));
   }
 
   @Test
@@ -61,7 +66,7 @@ public class ProjectsIT extends JUnitSuite {
 
   /** The versions are those that earlier releases told their users to pin. */
   @Test
-  @Category(Extended.Projects.class)
+  @Category(Extended.Embedded.class)
   public void theSameTestsPassWithTheBrokerInsideTheJvm() throws Exception {
     maven(
         List.of("junit5", "junit4", "boot3", "streams"),
