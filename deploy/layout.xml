@@ -1,8 +1,10 @@
 <!-- Assembles the runnable layout in target/. The pom calls this after it has built the jar. -->
 <project default="layout">
   <property name="out" value="${project.build.directory}"/>
-  <!-- Zip files store local time, so only a time without a zone gives the same bytes everywhere. -->
-  <presetdef name="fixed-jar"><jar modificationtime="2026-01-01T00:00:00"/></presetdef>
+  <!-- Zip files store local time. Only in this format does Ant take a time as local too, so that
+       the jars don't depend on the time zone. -->
+  <property name="time" value="01/01/2026 12:00 PM"/>
+  <presetdef name="fixed-jar"><jar modificationtime="${time}"/></presetdef>
 
   <target name="layout" depends="tools, node, class-archive, artifacts, milena-test, milena-streams, debian, tests, servers"/>
 
@@ -138,7 +140,7 @@
        node with its libraries as a bundle. KitArtifactIT checks that they need nothing else. -->
   <target name="milena-test">
     <property name="bundle" value="${out}/milena-test/milena/testkit/process/bundle.zip"/>
-    <zip destfile="${bundle}" compress="false" modificationtime="2026-01-01T00:00:00">
+    <zip destfile="${bundle}" compress="false" modificationtime="${time}">
       <fileset dir="${out}" includes="milena.jar lib/*.jar"/>
     </zip>
     <checksum file="${bundle}" algorithm="SHA-256" fileext=".sha"/>
