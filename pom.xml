@@ -24,8 +24,8 @@
     <scala.binary>2.13</scala.binary>
     <!-- 2.8.5 exactly: later 2.8.x are still BSL, see NOTICE. -->
     <akka.version>2.8.5</akka.version>
-    <!-- The tests wait for timers and fsyncs, so two cores need three JVMs to stay busy. -->
-    <test.jvms>3</test.jvms>
+    <!-- The tests wait for timers and fsyncs, so two cores need four JVMs to stay busy. -->
+    <test.jvms>4</test.jvms>
     <!-- The C2 compiler costs the tests more than it saves, except in long runs. Without it, the
          default code cache is too small. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m</test.jit>

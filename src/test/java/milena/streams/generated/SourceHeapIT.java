@@ -15,7 +15,7 @@ import milena.streams.parity.HeapProbe.Backlog;
 import milena.streams.parity.Scenarios;
 import milena.streams.parity.Target;
 import milena.streams.parity.TestClients;
-import milena.testing.Slow;
+import milena.testing.Extended;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.Rule;
@@ -28,7 +28,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Compares the heap of stalled sources with Alpakka Kafka's. The cases run one at a time, since
  * they measure the whole JVM.
  */
-@Category(Slow.class)
+@Category(Extended.Parity.class)
 public class SourceHeapIT extends JUnitSuite {
   private static final List<String> PROTOCOLS = List.of("classic", "consumer");
   private static final int PARTITIONS = 60;
