@@ -87,6 +87,14 @@ public record Degradation(
     return broker -> of(image, broker, partition.directoryOf(broker));
   }
 
+  /** Whether the leader is degraded, and the ISR has a replica that is less so. */
+  public static boolean hasBetterLeader(ClusterImage image, PartitionImage partition) {
+    IntFunction<Degradation> replicas = ofReplicas(image, partition);
+    Degradation leader = replicas.apply(partition.leader());
+    return leader.isInForce()
+        && partition.isr().stream().anyMatch(id -> leader.isWorseThan(replicas.apply(id)));
+  }
+
   /** Whether the broker or one of its directories is degraded or demoted. */
   public static boolean affects(ClusterImage image, int broker) {
     return worstOf(image, broker).isInForce();

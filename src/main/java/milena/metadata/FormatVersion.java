@@ -35,17 +35,20 @@ public final class FormatVersion {
   /** Added the schema registry, in the same release. */
   public static final int WITH_SCHEMAS = 9;
 
-  /** The latest version that release 0.5 reads. Nodes that read less can't run beside this one. */
-  public static final int OF_PREVIOUS_RELEASE = 10;
-
   /**
    * Added {@link BrokerEvent.DegradationsReplaced}, and leaders that keep such replicas out of the
    * ISR.
    */
   public static final int WITH_DEGRADATION = 11;
 
+  /** The latest version that release 0.6 reads. Nodes that read less can't run beside this one. */
+  public static final int OF_PREVIOUS_RELEASE = 11;
+
+  /** Added leaders that send a {@link ReleasedEpoch} on request, but no events. */
+  public static final int WITH_HANDOVERS = 12;
+
   /** The latest version that this release reads. */
-  public static final int LATEST = 11;
+  public static final int LATEST = 12;
 
   private FormatVersion() {}
 

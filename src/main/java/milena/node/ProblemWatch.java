@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import milena.broker.controller.BrokerLifecycle;
 import milena.broker.integrity.StorageWatch;
 import milena.broker.logging.DecisionLog;
 import milena.broker.membership.NodeOutages;
@@ -21,6 +22,7 @@ import milena.broker.raft.QuorumWatch;
 import milena.common.Problem;
 import milena.common.TaggedField;
 import milena.common.config.TierConfig;
+import milena.kafka.interbroker.DegradationQuery;
 import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
@@ -57,6 +59,7 @@ final class ProblemWatch {
   private final NodeOutages absences;
   private final QuorumWatch voters;
   private final Optional<LinkCheck> links;
+  private final Optional<DegradationQuery> peers;
   private final List<FailingClients> clients = new ArrayList<>();
   private final Optional<ClientEviction> eviction;
   private final DegradationReports degradations;
@@ -90,6 +93,7 @@ final class ProblemWatch {
     this.absences = new NodeOutages(core.problems(), () -> core.log().voters().keySet());
     this.voters = new QuorumWatch(core.problems(), core.config().directories().metadata());
     this.links = network.map(each -> each.linkCheck(core.problems()));
+    this.peers = network.map(BrokerNetwork::degradationQuery);
     network.ifPresent(each -> clients.add(each.server().failingClients()));
     port.ifPresent(each -> clients.add(each.server().failingClients()));
     this.eviction = network.map(BrokerNetwork::clientEviction);
@@ -159,6 +163,14 @@ final class ProblemWatch {
     checkStalls(image, quorum.leader());
     logDirectories().forEach(disks::checkSpace);
     links.ifPresent(each -> each.check(image));
+    broker
+        .filter(parts -> parts.registration().isControllerSilent())
+        .map(BrokerParts::lifecycle)
+        .ifPresent(
+            lifecycle ->
+                peers
+                    .orElseThrow()
+                    .ask(image, () -> lifecycle.tell(BrokerLifecycle.Degraded.INSTANCE)));
     clients.forEach(each -> each.report(core.problems()));
     broker.ifPresent(
         parts ->

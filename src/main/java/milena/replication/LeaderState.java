@@ -203,12 +203,23 @@ public final class LeaderState {
     return Math.min(ownLogStart, followers.lowestLogStart(inSync.maximal()::contains));
   }
 
+  /**
+   * The end of the records that the whole ISR has. Below {@code min.insync.replicas}, that may be
+   * past the high watermark, and may go back when a follower joins.
+   */
+  public long replicatedEnd(long nowMs) {
+    return hasEnoughInSync() ? highWatermark : Math.max(highWatermark, smallestEnd(nowMs));
+  }
+
+  private long smallestEnd(long nowMs) {
+    return Math.min(safeEnd, followers.smallestEnd(inSync.maximal(), limits.lagMaxMs(), nowMs));
+  }
+
   private boolean advance(long nowMs) {
     if (!hasEnoughInSync()) {
       return false;
     }
-    long smallest =
-        Math.min(safeEnd, followers.smallestEnd(inSync.maximal(), limits.lagMaxMs(), nowMs));
+    long smallest = smallestEnd(nowMs);
     if (smallest <= highWatermark) {
       return false;
     }

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import milena.broker.controller.Stalls;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.GroupCommit;
+import milena.broker.partition.LeaderReleases;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica.Reconfigure;
 import milena.broker.partition.ReplicaDirectory;
@@ -55,6 +56,7 @@ final class BrokerProcess implements ImageSource {
   final ReplicaHost host;
   final Problems problems;
   final Stalls stalls;
+  final LeaderReleases leaderships;
 
   /** Null in a world without tiering. */
   final SimulatedCalls calls;
@@ -100,6 +102,7 @@ final class BrokerProcess implements ImageSource {
             replication,
             KeySource.NONE,
             Optional.ofNullable(calls).map(store -> store.work(problems)));
+    this.leaderships = new LeaderReleases(host);
     this.upkeep = new UpkeepTasks(host, directory);
     host.settings()
         .follow(world.bug == Bug.EXPIRE_AFTER_A_ROLLBACK ? new WithoutRollback() : this, SETTINGS);
@@ -146,6 +149,19 @@ final class BrokerProcess implements ImageSource {
         wait.end();
       }
     }
+  }
+
+  /** Models {@code DegradationQuery}. */
+  void askWhetherDegraded() {
+    SimulatedBroker peer = world.anyBroker();
+    world.network.send(
+        broker.id,
+        peer.id,
+        () -> {
+          if (Degradation.of(peer.image(), broker.id, null).isInForce()) {
+            world.network.send(peer.id, broker.id, leaderships::releaseAll);
+          }
+        });
   }
 
   /** From now on, the replicas' messages wait this long for the disk. */

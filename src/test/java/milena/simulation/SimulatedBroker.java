@@ -20,6 +20,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.InSyncChange;
 import milena.metadata.PreviousStop;
+import milena.metadata.ReleasedEpoch;
 import milena.metadata.recovery.LogReport;
 import milena.replication.InSyncProposal;
 import milena.simulation.disk.MemoryDirectory;
@@ -361,6 +362,7 @@ final class SimulatedBroker {
     if (clock.nowMs() - heardOfControllerMs > 350) {
       controller = world.random().nextInt(SimulatedQuorum.VOTERS);
       heard();
+      process.askWhetherDegraded();
     }
     if (brokerEpoch < 0) {
       register();
@@ -374,6 +376,7 @@ final class SimulatedBroker {
     long applied = image().lastSequence();
     long mine = life;
     Complaints complaints = process.complaints();
+    List<ReleasedEpoch> released = process.leaderships.released();
     announce(
         there ->
             there.heartbeat(
@@ -381,9 +384,11 @@ final class SimulatedBroker {
                 epoch,
                 applied,
                 complaints,
-                outcome -> {
+                released,
+                (outcome, wanted) -> {
                   if (mine == life) {
                     heard();
+                    process.leaderships.release(wanted);
                     if (outcome.toError() == Errors.STALE_BROKER_EPOCH) {
                       kill();
                       startIn(1);

@@ -6,9 +6,11 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.common.Outcome;
+import milena.common.TopicIdPartition;
 import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
@@ -21,6 +23,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
+import milena.metadata.ReleasedEpoch;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.BrokerDecisions;
@@ -34,6 +37,7 @@ import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
 import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.Handovers;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.LogEndWaits;
 import milena.metadata.decision.Proposal;
@@ -65,6 +69,7 @@ final class SimulatedController {
   private final LogEndWaits logEndWaits;
   private final Diagnosis diagnosis;
   private final DegradationDecisions degradations;
+  private final Handovers handovers;
   private final Clock clock;
   private final Deque<Runnable> waiting = new ArrayDeque<>();
   private ClusterImage image;
@@ -89,6 +94,7 @@ final class SimulatedController {
     // The first controller's place is the id that stands for no peer.
     this.diagnosis = new Diagnosis(Network.controller(voter) - 1, world.patience.stallMs());
     this.degradations = new DegradationDecisions(rules, world.patience.stallMs());
+    this.handovers = new Handovers(rules, world.patience.stallMs() > 0);
     check();
   }
 
@@ -107,6 +113,7 @@ final class SimulatedController {
           if (isHere()) {
             fenceTheSilent();
             degrade();
+            handovers.check(image);
             check();
           }
         });
@@ -189,17 +196,26 @@ final class SimulatedController {
     carryOut(() -> brokers.register(image, candidate, false), candidate.id(), reply);
   }
 
-  void heartbeat(int id, long epoch, long applied, Complaints complaints, Consumer<Outcome> reply) {
-    BrokerImage broker = image.brokers().get(id);
-    if (broker != null && broker.epoch() == epoch) {
+  void heartbeat(
+      int id,
+      long epoch,
+      long applied,
+      Complaints complaints,
+      List<ReleasedEpoch> released,
+      BiConsumer<Outcome, List<TopicIdPartition>> reply) {
+    if (image.hasBroker(id, epoch)) {
       sessions.heard(id, epoch, applied, clock.nowMs());
       diagnosis.heard(image, id, applied, complaints, clock.nowMs());
+      handovers.observe(image.brokers().get(id));
+    }
+    if (!released.isEmpty()) {
+      carryOut(() -> new Proposal<>(handovers.complete(image, id, released), true), 0, done -> {});
     }
     carryOut(
         () ->
             brokers.heartbeat(image, new Heartbeat(id, epoch, applied, false, false, List.of()), 0),
         id,
-        standing -> reply.accept(standing.outcome()));
+        standing -> reply.accept(standing.outcome(), handovers.wantedFrom(id)));
   }
 
   void alterInSync(int id, long brokerEpoch, InSyncChange change, Consumer<Outcome> reply) {

@@ -30,6 +30,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.ImageSource;
 import milena.metadata.MetadataHistory;
+import milena.metadata.ReleasedEpoch;
 import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -44,9 +45,9 @@ import org.apache.kafka.common.protocol.Errors;
  * </pre>
  *
  * A registered broker sends one heartbeat at a time: after the interval, or sooner while it waits
- * to be unfenced or to stop. After a session without a response it considers itself fenced, as the
- * controller does; a stopping broker stops. The session is the controller's, whatever this node's
- * settings say.
+ * to be unfenced, hands over leadership or stops. After a session without a response it considers
+ * itself fenced, as the controller does; a stopping broker stops. The session is the controller's,
+ * whatever this node's settings say.
  */
 public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Command> {
   private static final Backoff RETRY_MS = new Backoff(100, 1_000);
@@ -71,6 +72,11 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     INSTANCE
   }
 
+  /** Another broker says that this one is degraded, and the controller's responses don't arrive. */
+  public enum Degraded implements Command {
+    INSTANCE
+  }
+
   private record RegisterResponse(Registered response) implements Command {}
 
   private record HeartbeatResponse(HeartbeatReply response) implements Command {}
@@ -79,6 +85,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     NEXT,
     ANSWER_OVERDUE,
     SESSION_OVER,
+    RELEASE_OVERDUE,
     STOP_OVERDUE
   }
 
@@ -126,7 +133,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       ImageSource images,
       RegistrationState state,
       OutageLog outages,
-      Supplier<List<Uuid>> fullDirectories) {}
+      Supplier<List<Uuid>> fullDirectories,
+      Leaderships leaderships) {}
 
   public static Behavior<Command> create(Setup setup) {
     return Behaviors.setup(
@@ -156,6 +164,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
         .onMessage(DirectoryFailed.class, this::onDirectoryFailed)
         .onMessage(Advertise.class, this::onAdvertise)
         .onMessage(ControllerChanged.class, changed -> onControllerChanged())
+        .onMessage(Degraded.class, degraded -> onDegraded())
         .onMessage(Stop.class, this::onStop)
         .build();
   }
@@ -181,17 +190,25 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       if (pendingSinceMs < 0) {
         pendingSinceMs = System.currentTimeMillis();
       }
+      // Both requests end this broker's leadership, which must not cost records.
+      boolean wantsFence = isMetadataFrozen && setup.leaderships.releaseAll();
+      boolean wantsShutdown =
+          phase == Phase.STOPPING
+              && (!timers.isTimerActive(Due.RELEASE_OVERDUE) || setup.leaderships.releaseAll());
+      List<ReleasedEpoch> released = setup.leaderships.released();
+      setup.state.hasReleased(!released.isEmpty());
       setup.controller.tell(
           new BrokerHeartbeat(
               identity.id(),
               setup.state.epoch(),
               setup.images.current().lastSequence(),
-              isMetadataFrozen,
-              phase == Phase.STOPPING,
+              wantsFence,
+              wantsShutdown,
               failedDirectories,
               heartbeatReplies,
               MetadataHistory.endOf(setup.images.current()),
-              complaints()));
+              complaints(),
+              released));
     }
   }
 
@@ -229,6 +246,14 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private Behavior<Command> onControllerChanged() {
     pauseMs = 0;
     if (timers.isTimerActive(Due.NEXT)) {
+      send();
+    }
+    return this;
+  }
+
+  private Behavior<Command> onDegraded() {
+    if (phase == Phase.REGISTERED) {
+      setup.leaderships.releaseAll();
       send();
     }
     return this;
@@ -292,7 +317,8 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     }
     setup.state.fenced(response.fenced());
     checkMetadataProgress(response.sequence());
-    if (response.fenced() && !isMetadataFrozen) {
+    setup.leaderships.release(response.handovers());
+    if (response.fenced() && !isMetadataFrozen || !response.handovers().isEmpty()) {
       sendSoon(HURRY_MS);
     } else {
       pauseMs = 0;
@@ -341,7 +367,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
 
   private Behavior<Command> onDue(Due what) {
     switch (what) {
-      case NEXT, ANSWER_OVERDUE -> send();
+      case NEXT, ANSWER_OVERDUE, RELEASE_OVERDUE -> send();
       case SESSION_OVER -> {
         if (phase == Phase.STOPPING) {
           setup.outages.log(getContext().getLog(), "Shutting down: the controller doesn't respond");
@@ -388,6 +414,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     }
     phase = Phase.STOPPING;
     timers.startSingleTimer(Due.STOP_OVERDUE, setup.timing.stop());
+    timers.startSingleTimer(Due.RELEASE_OVERDUE, setup.timing.stop().dividedBy(2));
     timers.startSingleTimer(Due.SESSION_OVER, session);
     send();
     return this;

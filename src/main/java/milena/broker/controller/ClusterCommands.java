@@ -240,6 +240,9 @@ public final class ClusterCommands {
     public Proposal<Demoted> decide(ClusterImage image, ControllerTerm term) {
       Proposal<Outcome> proposal =
           term.degradation.decisions.demote(image, brokerId, demoted, term.wallMs());
+      if (!demoted && proposal.reply().ok()) {
+        term.handovers.returnTo(brokerId);
+      }
       return proposal.map(
           outcome -> new Demoted(outcome, image.lastSequence() + proposal.events().size()));
     }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
+import milena.common.TopicIdPartition;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
@@ -28,6 +29,7 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
+import milena.metadata.ReleasedEpoch;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
@@ -130,7 +132,8 @@ public final class Controller {
    * @param wantShutDown whether it wants to hand over its leaderships and stop
    * @param offlineDirectories log directories that failed since it registered
    * @param applied identifies its metadata; null from earlier releases
-   * @param complaints null if it has none, and before release 0.6
+   * @param complaints null if it has none
+   * @param released the leader epochs that the controller may end; null before release 0.7
    */
   public record BrokerHeartbeat(
       int brokerId,
@@ -141,9 +144,11 @@ public final class Controller {
       List<Uuid> offlineDirectories,
       ActorRef<HeartbeatReply> replyTo,
       MetadataHistory applied,
-      Complaints complaints)
+      Complaints complaints,
+      List<ReleasedEpoch> released)
       implements DecidingCommand<HeartbeatReply> {
     public BrokerHeartbeat {
+      released = released == null ? List.of() : List.copyOf(released);
       offlineDirectories = List.copyOf(offlineDirectories);
     }
 
@@ -155,7 +160,7 @@ public final class Controller {
 
     @Override
     public void reject(Outcome outcome) {
-      replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0, 0, 0));
+      replyTo.tell(new HeartbeatReply(outcome, true, false, false, 0, 0, 0, List.of()));
     }
 
     @Override
@@ -168,6 +173,7 @@ public final class Controller {
       Heartbeat heartbeat =
           new Heartbeat(
               brokerId, brokerEpoch, appliedSequence, wantFence, wantShutDown, offlineDirectories);
+      List<MetadataEvent> events = new ArrayList<>();
       if (image.hasBroker(brokerId, brokerEpoch)) {
         term.degradation.diagnosis.heard(
             image,
@@ -175,20 +181,25 @@ public final class Controller {
             appliedSequence,
             complaints == null ? Complaints.NONE : complaints,
             term.steadyMs());
+        term.handovers.observe(image.brokers().get(brokerId));
+        if (!wantFence && !wantShutDown) {
+          events.addAll(term.handovers.complete(image, brokerId, released));
+        }
       }
-      long clusterTimeMs = term.clocks.clusterTimeMs(image, term.steadyMs());
-      return term.liveness
-          .heartbeat(image, heartbeat)
-          .map(
-              now ->
-                  new HeartbeatReply(
-                      now.outcome(),
-                      now.caughtUp(),
-                      now.fenced(),
-                      now.mayShutDown(),
-                      image.lastSequence(),
-                      clusterTimeMs,
-                      term.settings.session().toMillis()));
+      var proposal = term.liveness.heartbeat(image.applyAll(events), heartbeat);
+      events.addAll(proposal.events());
+      var now = proposal.reply();
+      return new Proposal<>(
+          events,
+          new HeartbeatReply(
+              now.outcome(),
+              now.caughtUp(),
+              now.fenced(),
+              now.mayShutDown(),
+              image.lastSequence(),
+              term.clocks.clusterTimeMs(image, term.steadyMs()),
+              term.settings.session().toMillis(),
+              term.handovers.wantedFrom(brokerId)));
     }
   }
 
@@ -197,7 +208,8 @@ public final class Controller {
    *
    * @param sequence the controller's last metadata event
    * @param clusterTimeMs the result of {@code NodeClocks}
-   * @param sessionMs the controller's session timeout; 0 from release 0.5
+   * @param sessionMs the controller's session timeout; 0 if the heartbeat was rejected
+   * @param handovers the partitions that the broker should release; null before release 0.7
    */
   public record HeartbeatReply(
       Outcome outcome,
@@ -206,8 +218,13 @@ public final class Controller {
       boolean mayShutDown,
       long sequence,
       long clusterTimeMs,
-      long sessionMs)
-      implements CborSerializable {}
+      long sessionMs,
+      List<TopicIdPartition> handovers)
+      implements CborSerializable {
+    public HeartbeatReply {
+      handovers = handovers == null ? List.of() : List.copyOf(handovers);
+    }
+  }
 
   /** Creates topics; one that fails doesn't affect the others. */
   public record CreateTopics(

@@ -31,8 +31,8 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.SecurityEvent;
 import milena.metadata.VerifiedImage;
-import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.FeatureLevels;
+import milena.metadata.decision.Handovers;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.RandomIds;
 import milena.metadata.decision.RiskyElection;
@@ -216,6 +216,9 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
     if (events.isEmpty()) {
       events = term.degradation.check(image, term.steadyMs(), term.wallMs());
     }
+    if (events.isEmpty()) {
+      events = term.handovers.check(image);
+    }
     return persist(image, CommitParts.of(events), () -> {});
   }
 
@@ -232,19 +235,15 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
     return Effect().persist(events).thenUnstashAll();
   }
 
-  /** Elects preferred leaders, a limited number at a time. */
+  /** Returns leadership to preferred replicas, a limited number at a time. */
   private Effect<MetadataEvent, ClusterImage> onBalance(ClusterImage image) {
-    return persist(
-        image,
-        term.elections.balance(image),
-        moved -> {
-          if (moved > 0) {
-            context.getLog().info("Elected {} preferred leaders", moved);
-            Duration handover = Collections.min(List.of(HANDOVER, intervals.get(Internal.BALANCE)));
-            timers.startSingleTimer(
-                Internal.BALANCE, handover.dividedBy(ElectionDecisions.HANDOVER_STEPS));
-          }
-        });
+    int chosen = term.handovers.balance(image);
+    if (chosen > 0) {
+      context.getLog().info("Returning {} partitions to their preferred leaders", chosen);
+      Duration handover = Collections.min(List.of(HANDOVER, intervals.get(Internal.BALANCE)));
+      timers.startSingleTimer(Internal.BALANCE, handover.dividedBy(Handovers.BALANCE_STEPS));
+    }
+    return Effect().none();
   }
 
   /** Removes expired delegation tokens, a limited number at a time. */

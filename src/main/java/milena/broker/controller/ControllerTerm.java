@@ -13,6 +13,7 @@ import milena.metadata.decision.ConfigDecisions;
 import milena.metadata.decision.DirectoryDecisions;
 import milena.metadata.decision.ElectionDecisions;
 import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.Handovers;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.LogEndWaits;
 import milena.metadata.decision.NodeClocks;
@@ -35,6 +36,7 @@ public final class ControllerTerm {
   final TopicDecisions topics;
   final ConfigDecisions configs;
   final ElectionDecisions elections;
+  final Handovers handovers;
   final InSyncDecisions inSync;
   final DirectoryDecisions directories;
   final RecoveryDecisions recovery;
@@ -66,6 +68,7 @@ public final class ControllerTerm {
             settings.policies());
     this.configs = new ConfigDecisions(rules, electionRules, settings.policies());
     this.elections = new ElectionDecisions(electionRules);
+    this.handovers = new Handovers(electionRules, settings.node().leaderBalance().isPresent());
     this.inSync = new InSyncDecisions(electionRules);
     this.directories = new DirectoryDecisions(electionRules);
     this.recovery = new RecoveryDecisions(electionRules);

@@ -18,6 +18,7 @@ public final class RegistrationState {
   private volatile long epoch = NO_EPOCH;
   private volatile boolean fenced = true;
   private volatile boolean isControllerSilent;
+  private volatile boolean hasReleased;
 
   /** The epoch of this incarnation, -1 before it is registered. */
   public long epoch() {
@@ -32,6 +33,11 @@ public final class RegistrationState {
   /** Whether the controller has not responded for a session. */
   public boolean isControllerSilent() {
     return isControllerSilent;
+  }
+
+  /** Whether this broker has released leader epochs, and has not seen them end. */
+  public boolean hasReleased() {
+    return hasReleased;
   }
 
   /** Renewed by this broker's heartbeats. */
@@ -56,6 +62,10 @@ public final class RegistrationState {
 
   void controllerSilent(boolean now) {
     isControllerSilent = now;
+  }
+
+  void hasReleased(boolean now) {
+    hasReleased = now;
   }
 
   void fenced(boolean now) {

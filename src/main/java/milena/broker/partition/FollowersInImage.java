@@ -6,7 +6,6 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
-import milena.metadata.decision.DegradationDecisions;
 import milena.replication.FollowerBrokers;
 
 /** Tells a leader what the node's newest image says about its followers. */
@@ -16,7 +15,6 @@ final class FollowersInImage implements FollowerBrokers {
   /** The leader asks after each fetch, so the usual answer is kept until its inputs change. */
   private boolean isAnyDegraded;
 
-  private Object checkedConfigs;
   private Object checkedDegradations;
   private PartitionImage checkedPartition;
 
@@ -43,15 +41,11 @@ final class FollowersInImage implements FollowerBrokers {
   @Override
   public boolean isExcluded(int broker, Set<Integer> inSync) {
     ClusterImage cluster = cluster();
-    if (cluster.hidden() != checkedConfigs
-        || cluster.degradations() != checkedDegradations
-        || leader.image != checkedPartition) {
-      checkedConfigs = cluster.hidden();
+    if (cluster.degradations() != checkedDegradations || leader.image != checkedPartition) {
       checkedDegradations = cluster.degradations();
       checkedPartition = leader.image;
       isAnyDegraded =
-          leader.image.replicas().stream().anyMatch(id -> Degradation.affects(cluster, id))
-              && DegradationDecisions.checkSupport(cluster).ok();
+          leader.image.replicas().stream().anyMatch(id -> Degradation.affects(cluster, id));
     }
     return isAnyDegraded
         && !onlyDegradedDelayReassignment(cluster, inSync)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import milena.broker.logging.DecisionLog;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
@@ -12,6 +13,7 @@ import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.broker.partition.PartitionReplica.InSyncResponded;
 import milena.broker.partition.PartitionReplica.SkipGap;
 import milena.broker.partition.PartitionReplica.StoreResponded;
+import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.log.PartitionLog;
 import milena.log.disk.DiskSpace;
@@ -28,6 +30,8 @@ import milena.record.AppendOrigin;
 import milena.record.BatchValidator;
 import milena.record.BatchValidator.InvalidRecord;
 import milena.replication.FollowerPosition;
+import milena.replication.Handover;
+import milena.replication.InSyncProposal;
 import milena.replication.LeaderState;
 import milena.replication.ReplicaMembership;
 import org.apache.kafka.common.protocol.Errors;
@@ -94,6 +98,7 @@ final class LeaderRole extends ReplicaRole {
 
   private final ReplicaCounter counter;
   private final LeaderState state;
+  private final Handover handover;
   private final PendingAppends pending;
   private final RecordDeletions deletions;
   private long stagedBytes;
@@ -138,7 +143,10 @@ final class LeaderRole extends ReplicaRole {
             lastLed);
     this.lastLed = state;
     this.counter = handle.counter();
-
+    if (handle.handover == null || handle.handover.leaderEpoch() != epoch) {
+      handle.handover = new Handover(epoch, end);
+    }
+    this.handover = handle.handover;
     this.pending = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
     this.deletions = new RecordDeletions(log, state);
     showOutOfSync();
@@ -255,6 +263,10 @@ final class LeaderRole extends ReplicaRole {
   ReplicaRole resign(Errors error) {
     ReplicaRole none = super.resign(error);
     handle.outOfSync = List.of();
+    if (log.isOpen() && handover.acknowledgedEnd() > state.highWatermark()) {
+      log.recovery()
+          .onReplacedEarly(new OffsetAndEpoch(handover.acknowledgedEnd(), state.leaderEpoch()));
+    }
     pending.resign(error);
     deletions.resign(error);
     tier.resign();
@@ -435,15 +447,29 @@ final class LeaderRole extends ReplicaRole {
     }
     boolean awaited = pending.awaitFollowers() || !deletions.isEmpty() || handle.isAwaited();
     handle.publish(image, log.get(), state.highWatermark(), serves(), awaited);
-    pending.acknowledge(safeEnd, state.highWatermark());
+    acknowledge();
     deletions.response();
     scheduleExpiry();
     showChecks();
   }
 
+  private void acknowledge() {
+    long wantedEnd = Math.min(safeEnd, pending.leaderOnlyEnd());
+    pending.acknowledge(
+        handover.acknowledge(wantedEnd, state.replicatedEnd(host.nowMs())), state.highWatermark());
+  }
+
+  @Override
+  void hold() {
+    handover.hold(state.replicatedEnd(host.nowMs()), handle.replica().nanoTime());
+    scheduleExpiry();
+  }
+
   @Override
   void expire() {
     long nowNanos = handle.replica().nanoTime();
+    handover.expire(nowNanos);
+    acknowledge();
     pending.expire(nowNanos);
     deletions.expire(nowNanos);
     scheduleExpiry();
@@ -451,7 +477,7 @@ final class LeaderRole extends ReplicaRole {
 
   private void scheduleExpiry() {
     long atNanos = Math.min(deletions.earliestDeadlineNanos(), pending.earliestDeadlineNanos());
-    timers.expire(atNanos, handle.replica().nanoTime());
+    timers.expire(Math.min(atNanos, handover.deadlineNanos()), handle.replica().nanoTime());
   }
 
   @Override
@@ -487,10 +513,13 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void propose() {
-    state
-        .propose(host.nowMs())
-        .ifPresent(
-            requested -> host.replication().propose(handle.id(), requested, handle.replica()));
+    Optional<InSyncProposal> proposal = state.propose(host.nowMs());
+    if (!state.hasEnoughInSync()) {
+      acknowledge(); // the high watermark stands still, and doesn't show what the ISR has
+    }
+    if (proposal.isPresent() && handover.permits(state.replicatedEnd(host.nowMs()))) {
+      host.replication().propose(handle.id(), proposal.get(), handle.replica());
+    }
     if (state.onTime(host.nowMs())) {
       publish(); // the high watermark no longer waits for a follower
     }

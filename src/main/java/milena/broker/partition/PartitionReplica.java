@@ -303,6 +303,8 @@ public final class PartitionReplica {
     DIRECTORY_FAILED,
     /** Check for lagging followers and unanswered proposals. */
     LAG,
+    /** Hold the acknowledgements of acks=1, so that the leader can be replaced. */
+    HOLD,
     /** Report the follower's position to the fetchers again. */
     FOLLOW,
     /** Open the log again after an unexpected error. */

@@ -23,6 +23,7 @@ final class PendingAppends {
   private List<Pending> written = new ArrayList<>();
   private final DeferredUntil<Pending> untilSafe = new DeferredUntil<>();
   private final DeferredUntil<Pending> untilCommitted = new DeferredUntil<>();
+  private long leaderOnlyEnd;
 
   /**
    * @param logStart the log start offset for the responses
@@ -53,13 +54,21 @@ final class PendingAppends {
     staged = before;
     for (Pending each : written) {
       each.append().written(each.baseOffset());
+      if (each.append().acks() >= 0) {
+        leaderOnlyEnd = Math.max(leaderOnlyEnd, each.endOffset());
+      }
     }
+  }
+
+  /** The end of the last written append with acks=0 or acks=1. */
+  long leaderOnlyEnd() {
+    return leaderOnlyEnd;
   }
 
   /**
    * Completes the appends that are complete.
    *
-   * @param safeEnd the end of the records that are flushed as far as the topic's settings require
+   * @param safeEnd the end of the records that may be acknowledged with acks=1
    */
   void acknowledge(long safeEnd, long highWatermark) {
     for (Pending each : written) {

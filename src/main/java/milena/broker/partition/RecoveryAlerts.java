@@ -104,6 +104,14 @@ final class RecoveryAlerts {
                 kept));
   }
 
+  void hasSetAsideTail(OffsetRange records, Path kept, int successor) {
+    lost(
+        ("Records of %s that broker %d acknowledged with acks=1 or acks=0 were lost when broker %d"
+                + " replaced it as the leader. It has set aside offsets %d to %d; read them there"
+                + " with: milena log show %s --records")
+            .formatted(handle, host.brokerId(), successor, records.from(), records.to() - 1, kept));
+  }
+
   private static String howLost(ReplicaEvidence evidence, Cut cut) {
     if (evidence.predatesPowerLoss(cut)) {
       return "may have been lost in a power failure";

@@ -189,6 +189,7 @@ public final class Replica {
         }
       }
       case LAG -> role.propose();
+      case HOLD -> role.hold();
       case FOLLOW -> role.tellFetchers();
       case DIRECTORY_FAILED -> {
         if (log.isOpen() && !handle.directory().isOnline()) {

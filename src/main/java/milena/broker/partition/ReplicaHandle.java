@@ -18,6 +18,7 @@ import milena.metadata.PartitionImage;
 import milena.metadata.decision.ElectionRules;
 import milena.metadata.recovery.RecoveryCodec;
 import milena.metrics.ReplicaCounter;
+import milena.replication.Handover;
 import milena.tiering.core.ListingWaits;
 import milena.tiering.core.SegmentChain;
 import milena.tiering.core.TierResult;
@@ -55,6 +56,9 @@ final class ReplicaHandle implements PartitionHandle {
 
   /** When this replica last became the leader. */
   volatile long electedNanos;
+
+  /** That of the last epoch in which this replica has led; null for none. */
+  volatile Handover handover;
 
   /** Records below this offset are on disk. */
   volatile long recoveryPoint;

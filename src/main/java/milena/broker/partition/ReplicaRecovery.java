@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import milena.common.FileErrors;
+import milena.common.OffsetAndEpoch;
 import milena.common.OffsetRange;
+import milena.log.AcknowledgedTail;
 import milena.log.LogVerdict;
 import milena.log.LogView;
 import milena.log.LogView.ProducerStateView;
@@ -178,6 +181,15 @@ final class ReplicaRecovery {
     return true;
   }
 
+  /** The leader has resigned before its records with acks=1 up to this end were committed. */
+  void onReplacedEarly(OffsetAndEpoch end) {
+    try {
+      AcknowledgedTail.mark(log.get(), end);
+    } catch (IOException e) {
+      LOG.warn("Can't record what {} has acknowledged: {}.", handle, FileErrors.describe(e));
+    }
+  }
+
   boolean mayLeadIncomplete(PartitionImage image) {
     return evidence(image).mayLeadIncomplete();
   }
@@ -258,6 +270,9 @@ final class ReplicaRecovery {
       Path kept = setAside(keptFrom, true).orElse(handle.directory().path());
       saveHighWatermark(cut.offset());
       alerts.hasSetAside(new OffsetRange(keptFrom, logEnd), kept, evidence, cut);
+    } else if (AcknowledgedTail.endIn(log.get()) > cut.offset()) {
+      Path kept = setAside(keptFrom, false).orElse(handle.directory().path());
+      alerts.hasSetAsideTail(new OffsetRange(keptFrom, logEnd), kept, image.leader());
     } else if (verdict == Verdict.SET_ASIDE || keptFrom != cut.offset()) {
       setAside(keptFrom);
     }

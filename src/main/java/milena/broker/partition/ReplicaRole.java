@@ -130,6 +130,9 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     handle.needsChecks = false;
   }
 
+  /** Prepares a {@link milena.replication.Handover}. */
+  void hold() {}
+
   /** Completes the requests past their deadline; their records may still be committed. */
   void expire() {}
 

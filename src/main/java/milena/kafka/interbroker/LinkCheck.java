@@ -44,7 +44,7 @@ public final class LinkCheck {
   /** A test connection includes the authentication. */
   private static final long CONNECT_MS = 1_000;
 
-  private static final short METADATA_VERSION = 12;
+  static final short METADATA_VERSION = 12;
 
   private final BrokerConnections connections;
   private final String listener;

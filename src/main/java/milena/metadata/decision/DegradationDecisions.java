@@ -14,7 +14,6 @@ import milena.metadata.Complaints;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
-import milena.metadata.FormatVersion;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.Diagnosis.Finding;
 import milena.metadata.decision.Diagnosis.Subject;
@@ -46,21 +45,11 @@ public final class DegradationDecisions {
     this.unitMs = unitMs;
   }
 
-  /** A leader of an earlier release would keep waiting for a follower that has left the ISR. */
-  public static Outcome checkSupport(ClusterImage image) {
-    return NodeReleases.allRead(image, FormatVersion.WITH_DEGRADATION)
-        ? Outcome.SUCCESS
-        : Outcome.of(Errors.INVALID_REQUEST, "All nodes must run Milena 0.6 or later.");
-  }
-
   /** Acts on the present findings. */
   public List<MetadataEvent> decide(
       ClusterImage image, List<Finding> findings, long nowMs, long wallMs) {
     Map<Subject, Degradation> present = all(image);
     quietSinceMs.keySet().retainAll(present.keySet());
-    if (present.isEmpty() && findings.isEmpty() || !checkSupport(image).ok()) {
-      return end(image, (subject, each) -> true);
-    }
     MetadataDelta delta = new MetadataDelta(image);
     findings.forEach(each -> quietSinceMs.put(each.subject(), nowMs));
     present.forEach((subject, each) -> recover(delta, subject, each, nowMs));
@@ -72,8 +61,7 @@ public final class DegradationDecisions {
 
   /** Ends all degradations but the operator's. */
   public List<MetadataEvent> endAutomatic(ClusterImage image) {
-    return end(
-        image, (subject, each) -> each.stage() != Stage.DEMOTED || !checkSupport(image).ok());
+    return end(image, (subject, each) -> each.stage() != Stage.DEMOTED);
   }
 
   /** Demotes a broker at the operator's request, or ends all its degradations. */
@@ -90,14 +78,13 @@ public final class DegradationDecisions {
           Outcome.of(Errors.INVALID_REQUEST, "All other brokers are down or demoted."));
     }
     MetadataDelta delta = new MetadataDelta(image);
-    Outcome supported = checkSupport(image);
-    if (supported.ok() && !isDemoted(image, broker)) {
+    if (!isDemoted(image, broker)) {
       put(
           delta,
           new Subject(broker, Degradation.DEMOTION),
           new Degradation(Stage.DEMOTED, Cause.OPERATOR, wallMs, 0, List.of()));
     }
-    return delta.propose(supported);
+    return delta.propose(Outcome.SUCCESS);
   }
 
   private static boolean isDemoted(ClusterImage image, int broker) {
@@ -157,12 +144,6 @@ public final class DegradationDecisions {
           subject,
           new Degradation(
               Stage.DEGRADED, finding.cause(), before.sinceMs(), before.relapses(), peers));
-    }
-    if (!finding.peers().isEmpty()) {
-      new PartitionSweep(rules, delta)
-          .where(
-              each -> each.leader() == subject.broker(),
-              (each, terms) -> Election.withStranded(each, finding.peers(), terms));
     }
   }
 

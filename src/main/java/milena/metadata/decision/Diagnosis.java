@@ -3,7 +3,6 @@ package milena.metadata.decision;
 import static milena.metadata.Degradation.WHOLE_BROKER;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -55,7 +54,6 @@ public final class Diagnosis {
     final StallTimer metadata = new StallTimer();
     List<Uuid> fullDirectories = List.of();
     List<Symptom> symptoms = List.of();
-    boolean hasHungDisk;
     boolean wasActive;
     long refencingUntilMs = Long.MIN_VALUE;
     long refencedMs = Long.MIN_VALUE;
@@ -109,8 +107,6 @@ public final class Diagnosis {
     }
     report.wasActive = broker.active();
     report.fullDirectories = complaints.fullDirectories();
-    report.hasHungDisk =
-        complaints.stalls().stream().anyMatch(each -> each.isProbe() && each.lastsFor(unitMs));
     List<Symptom> symptoms = new ArrayList<>();
     complaints
         .stalls()
@@ -204,15 +200,10 @@ public final class Diagnosis {
         .toList();
   }
 
-  /** Behind a disk that hangs, and is not just slow, no follower can join the ISR. */
-  private List<Integer> peers(Suspect suspect) {
-    Collection<Integer> peers =
-        switch (suspect.cause()) {
-          case NETWORK -> suspect.counterparts();
-          case DISK_SLOW -> reports.get(suspect.node()).hasHungDisk ? reports.keySet() : List.of();
-          default -> List.of();
-        };
-    return peers.stream().filter(id -> id != suspect.node()).toList();
+  private static List<Integer> peers(Suspect suspect) {
+    return suspect.counterparts().stream()
+        .filter(id -> suspect.cause() == Cause.NETWORK && id != suspect.node())
+        .toList();
   }
 
   private static List<Finding> findings(Suspect suspect, List<Integer> peers, boolean isConfirmed) {

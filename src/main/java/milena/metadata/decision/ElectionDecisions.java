@@ -1,17 +1,11 @@
 package milena.metadata.decision;
 
-import static java.util.stream.Collectors.counting;
-import static java.util.stream.Collectors.groupingBy;
-
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
-import milena.metadata.Degradation;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metadata.election.Election;
@@ -19,10 +13,8 @@ import milena.metadata.recovery.RecoveryEvent;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Decides requested elections, and returns leadership to preferred replicas. */
+/** Decides requested elections, and those that an earlier controller has left undone. */
 public record ElectionDecisions(ElectionRules rules) {
-
-  public static final int HANDOVER_STEPS = 10;
 
   /** A partition by its topic's name. */
   public record Named(String topic, int partition) {}
@@ -91,41 +83,6 @@ public record ElectionDecisions(ElectionRules rules) {
   }
 
   /**
-   * Returns some leadership to preferred replicas that can take it without losing records. A broker
-   * that has not led yet runs that code slowly at first, so it gets its partitions in {@link
-   * #HANDOVER_STEPS} calls.
-   *
-   * @return the number of changed leaders
-   */
-  public Proposal<Integer> balance(ClusterImage image) {
-    Map<Integer, Long> room =
-        image.topics().values().stream()
-            .flatMap(topic -> topic.partitions().stream())
-            .collect(groupingBy(each -> each.replicas().get(0), HashMap::new, counting()));
-    room.replaceAll((broker, preferred) -> (preferred + HANDOVER_STEPS - 1) / HANDOVER_STEPS);
-    MetadataDelta delta = new MetadataDelta(image);
-    PartitionSweep sweep = new PartitionSweep(rules, delta);
-    int moved = 0;
-    for (TopicImage topic : image.topics().values()) {
-      for (int i = 0; i < topic.partitions().size(); i++) {
-        PartitionImage partition = topic.partition(i);
-        int preferred = partition.replicas().get(0);
-        if (!isBalanced(partition)
-            && room.get(preferred) > 0
-            && isPreferredHealthy(image, partition)) {
-          TopicIdPartition id = new TopicIdPartition(topic.id(), i);
-          sweep.one(id, Election::preferred);
-          if (isBalanced(delta.image().partition(id))) {
-            room.merge(preferred, -1L, Long::sum);
-            moved++;
-          }
-        }
-      }
-    }
-    return delta.propose(moved);
-  }
-
-  /**
    * Elects leaders where there is none, though a replica could lead. That is so when a controller
    * has ended between the commits of a large decision. It also empties the ELRs that only an
    * earlier controller's higher {@code min.insync.replicas} needed.
@@ -133,21 +90,11 @@ public record ElectionDecisions(ElectionRules rules) {
   public Proposal<Outcome> electMissing(ClusterImage image) {
     MetadataDelta delta = new MetadataDelta(image);
     new PartitionSweep(rules, delta)
-        .where(
-            each ->
-                !each.hasLeader()
-                    || !each.elr().isEmpty()
-                    || Degradation.affects(image, each.leader()),
-            Election::elect);
+        .where(each -> !each.hasLeader() || !each.elr().isEmpty(), Election::elect);
     return delta.propose(Outcome.SUCCESS);
   }
 
   private static boolean isBalanced(PartitionImage partition) {
     return partition.leader() == partition.replicas().get(0);
-  }
-
-  private static boolean isPreferredHealthy(ClusterImage image, PartitionImage partition) {
-    Degradation its = Degradation.ofReplicas(image, partition).apply(partition.replicas().get(0));
-    return its.stage() == Degradation.Stage.HEALTHY;
   }
 }

@@ -29,13 +29,11 @@ public record InSyncDecisions(ElectionRules rules) {
   }
 
   private Outcome alter(MetadataDelta delta, int leader, InSyncChange change) {
-
     List<Integer> isr = change.inSync().stream().map(Member::brokerId).toList();
     Outcome objection = objection(delta.image(), leader, change, isr);
     if (objection.ok()) {
-      PartitionSweep sweep = new PartitionSweep(rules, delta);
-      sweep.one(change.id(), (old, terms) -> Optional.of(Election.withInSync(old, isr, terms)));
-      sweep.one(change.id(), Election::elect); // a new member may replace a degraded leader
+      new PartitionSweep(rules, delta)
+          .one(change.id(), (old, terms) -> Optional.of(Election.withInSync(old, isr, terms)));
     }
     return objection;
   }

@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
  * {@link HiddenConfig#nodeVersion}.
  */
 public final class NodeReleases {
-  private static final String PREVIOUS_RELEASE = "0.5";
+  private static final String PREVIOUS_RELEASE = "0.6";
 
   /** The only error at which a starting node of any release stops, and prints the message. */
   private static final Errors STOP = Errors.DUPLICATE_BROKER_REGISTRATION;
@@ -36,6 +36,12 @@ public final class NodeReleases {
   public static boolean hasTooOld(ClusterImage image) {
     return image.membership().contactPoints().stream()
         .anyMatch(node -> isTooOld(readBy(image, node)));
+  }
+
+  /** Whether this node reads this version, or doesn't run. */
+  static boolean reads(ClusterImage image, int nodeId, int version) {
+    MemberNode node = image.membership().nodes().get(nodeId);
+    return node == null || readBy(image, node) >= version;
   }
 
   /** Whether all running nodes read this version. */

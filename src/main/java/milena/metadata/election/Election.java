@@ -15,7 +15,8 @@ import milena.metadata.PartitionImage;
  * records. Any other replica leads only if unclean elections are allowed, because committed records
  * may be lost.
  *
- * <p>Among equally complete replicas, the least {@linkplain Degradation degraded} one leads.
+ * <p>Among equally complete replicas, the least {@linkplain Degradation degraded} one is elected. A
+ * degraded leader stays until it can {@link #handOver hand over}.
  *
  * <p>A reassignment ends with the first change after which all wanted replicas are in sync. That
  * change also increases the leader epoch, because a removed replica may return without the records
@@ -47,38 +48,33 @@ public final class Election {
     return change.settle(terms.without(broker));
   }
 
-  /** Takes degraded replicas out of leadership and the ISR, as far as others can do their work. */
+  /** Takes degraded followers out of the ISR, as far as others can do their work. */
   public static Optional<PartitionImage> withoutDegraded(
       PartitionImage partition, ElectionTerms terms) {
-    if (!partition.hasLeader()) {
-      return Optional.empty();
-    }
+    return partition.hasLeader() ? ledBy(partition.leader(), partition, terms) : Optional.empty();
+  }
+
+  /**
+   * Ends the epoch of a leader that has released it. The leader begins another one if no other
+   * member of the ISR can lead.
+   */
+  public static Optional<PartitionImage> handOver(PartitionImage partition, ElectionTerms terms) {
+    int successor = new Change(partition).bestOf(minus(partition.isr(), partition.leader()), terms);
+    return successor == PartitionImage.NO_LEADER
+        ? Optional.of(partition.withLeaderEpoch(partition.leaderEpoch() + 1))
+        : ledBy(successor, partition, terms);
+  }
+
+  private static Optional<PartitionImage> ledBy(
+      int leader, PartitionImage partition, ElectionTerms terms) {
     Change change = new Change(partition);
-    int next = change.leader(terms);
+    change.favourite = leader == partition.leader() ? PartitionImage.NO_LEADER : leader;
     for (int member : partition.isr()) {
-      if (member != next
+      if (member != leader
           && Degradation.excludes(member, change.isr, terms.minInSync(), terms.degradation())) {
         change.isr = minus(change.isr, member);
       }
     }
-    return change.settle(terms);
-  }
-
-  /**
-   * Replaces a degraded leader that is alone in the ISR with an eligible replica that can't fetch
-   * from it, and so would never return to the ISR. That loses the leader's uncommitted records.
-   */
-  public static Optional<PartitionImage> withStranded(
-      PartitionImage partition, List<Integer> stranded, ElectionTerms terms) {
-    Change change = new Change(partition);
-    int leader = partition.leader();
-    int next = change.bestOf(kept(partition.elr(), stranded), terms);
-    if (!partition.isr().equals(List.of(leader)) || !change.isBetter(next, leader, terms)) {
-      return Optional.empty();
-    }
-    change.isr = List.of();
-    change.elr = plus(change.elr, leader);
-    change.favourite = next;
     return change.settle(terms);
   }
 
@@ -227,13 +223,10 @@ public final class Election {
       if (favourite != PartitionImage.NO_LEADER) {
         return favourite;
       }
-      boolean mayStay =
-          old.hasLeader() && isr.contains(old.leader()) && terms.canLead().test(old.leader());
-      // An event that elected a replica while adding it would look like an unclean election.
-      int best = bestOf(mayStay ? kept(isr, old.isr()) : isr, terms);
-      if (mayStay && !isBetter(best, old.leader(), terms)) {
+      if (old.hasLeader() && isr.contains(old.leader()) && terms.canLead().test(old.leader())) {
         return old.leader();
       }
+      int best = bestOf(isr, terms);
       if (best == PartitionImage.NO_LEADER && isr.isEmpty()) {
         best = bestOf(elr, terms);
       }
@@ -245,14 +238,6 @@ public final class Election {
         elr = best == PartitionImage.NO_LEADER ? elr : List.of();
       }
       return best;
-    }
-
-    /** Whether a candidate should replace the leader. Probation is no reason. */
-    boolean isBetter(int candidate, int leader, ElectionTerms terms) {
-      Degradation its = terms.degradation().apply(leader);
-      return its.isInForce()
-          && candidate != PartitionImage.NO_LEADER
-          && its.isWorseThan(terms.degradation().apply(candidate));
     }
 
     /** The first of the least degraded candidates that can lead. */

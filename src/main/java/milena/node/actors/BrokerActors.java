@@ -24,6 +24,7 @@ import milena.broker.fetcher.FetcherConnection;
 import milena.broker.fetcher.ReplicaFetchers;
 import milena.broker.partition.LateAppends;
 import milena.broker.partition.LeaderProposal;
+import milena.broker.partition.LeaderReleases;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionReplica;
 import milena.broker.partition.PendingLogReport;
@@ -260,7 +261,8 @@ public final class BrokerActors {
                     core.images(),
                     registration,
                     config.problems().outages(),
-                    () -> directoriesWhere(DiskSpace::isFull))),
+                    () -> directoriesWhere(DiskSpace::isFull),
+                    new LeaderReleases(host))),
             "lifecycle",
             DispatcherSelector.fromConfig(NodeCore.HEARTBEATS));
     ActorRef<BrokerLifecycle.Command> registered = lifecycle;

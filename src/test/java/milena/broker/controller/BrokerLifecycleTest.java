@@ -27,10 +27,12 @@ import milena.broker.controller.Controller.Registered;
 import milena.broker.raft.InMemoryMetadataLog;
 import milena.common.OutageLog;
 import milena.common.Outcome;
+import milena.common.TopicIdPartition;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
 import milena.metadata.PreviousStop;
+import milena.metadata.ReleasedEpoch;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -52,6 +54,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
   private TestProbe<String> processed;
   private ActorRef<BrokerLifecycle.Command> lifecycle;
   private final RegistrationState standing = new RegistrationState();
+  private final FakeLeaderships leaders = new FakeLeaderships();
 
   @Before
   public void start() {
@@ -81,7 +84,8 @@ public class BrokerLifecycleTest extends JUnitSuite {
                         images,
                         standing,
                         OutageLog.WARNINGS,
-                        List::of))));
+                        List::of,
+                        leaders))));
   }
 
   /** Reports each message after it was handled. */
@@ -136,11 +140,11 @@ public class BrokerLifecycleTest extends JUnitSuite {
   }
 
   private static HeartbeatReply in() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 0);
+    return new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 0, List.of());
   }
 
   private static HeartbeatReply out() {
-    return new HeartbeatReply(Outcome.SUCCESS, true, true, false, 0, 0, 0);
+    return new HeartbeatReply(Outcome.SUCCESS, true, true, false, 0, 0, 0, List.of());
   }
 
   private void letIn() {
@@ -201,7 +205,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
     letIn();
     time.timePasses(Duration.ofMillis(500));
     Outcome unknown = Outcome.of(Errors.BROKER_ID_NOT_REGISTERED);
-    respond(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0, 0, 0));
+    respond(expectHeartbeat(), new HeartbeatReply(unknown, false, true, false, 0, 0, 0, List.of()));
     assertTrue(standing.fenced());
     time.timePasses(Duration.ofMillis(100));
     respond(expectRegistration(), Outcome.SUCCESS, 9);
@@ -231,9 +235,52 @@ public class BrokerLifecycleTest extends JUnitSuite {
     assertTrue(last.wantShutDown());
     respond(last, in());
     time.timePasses(Duration.ofMillis(10));
-    respond(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0, 0, 0));
+    respond(
+        expectHeartbeat(),
+        new HeartbeatReply(Outcome.SUCCESS, true, true, true, 0, 0, 0, List.of()));
     done.expectMessage(Done.getInstance());
     done.expectTerminated(lifecycle);
+  }
+
+  @Test
+  public void itReportsAReleaseWithoutWaitingForTheInterval() {
+    TopicIdPartition id = new TopicIdPartition(DIRECTORY, 0);
+    respond(expectRegistration(), Outcome.SUCCESS, 5);
+    respond(
+        expectHeartbeat(),
+        new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 0, List.of(id)));
+    time.timePasses(Duration.ofMillis(10));
+    assertEquals(List.of(new ReleasedEpoch(id, 0)), expectHeartbeat().released());
+  }
+
+  @Test
+  public void itAsksToShutDownOnlyWhenItsFollowersHaveAllAcknowledgedRecords() {
+    BrokerHeartbeat first = stopWhileExposed();
+    leaders.isExposed = false;
+    respond(first, in());
+    time.timePasses(Duration.ofMillis(10));
+    assertTrue(expectHeartbeat().wantShutDown());
+  }
+
+  @Test
+  public void aFollowerThatNeverCatchesUpDelaysTheShutdownByHalfOfItsTimeout() {
+    BrokerHeartbeat heartbeat = stopWhileExposed();
+    for (int second = 0; second < 5; second++) {
+      assertFalse("after " + second + " s", heartbeat.wantShutDown());
+      respond(heartbeat, in());
+      time.timePasses(Duration.ofSeconds(1));
+      heartbeat = expectHeartbeat();
+    }
+    assertTrue(heartbeat.wantShutDown() || expectHeartbeat().wantShutDown());
+  }
+
+  private BrokerHeartbeat stopWhileExposed() {
+    letIn();
+    leaders.isExposed = true;
+    lifecycle.tell(new BrokerLifecycle.Stop(kit.createTestProbe(Done.class).ref()));
+    BrokerHeartbeat first = expectHeartbeat();
+    assertFalse(first.wantShutDown());
+    return first;
   }
 
   @Test
@@ -249,7 +296,9 @@ public class BrokerLifecycleTest extends JUnitSuite {
   @Test
   public void theControllersSessionDecidesTheInterval() {
     respond(expectRegistration(), Outcome.SUCCESS, 5);
-    respond(expectHeartbeat(), new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 400));
+    respond(
+        expectHeartbeat(),
+        new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 400, List.of()));
     time.expectNoMessageFor(Duration.ofMillis(99), controller);
     time.timePasses(Duration.ofMillis(1));
     expectHeartbeat();

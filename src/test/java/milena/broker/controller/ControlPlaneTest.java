@@ -110,7 +110,8 @@ public class ControlPlaneTest extends JUnitSuite {
                       images,
                       standing,
                       OutageLog.WARNINGS,
-                      List::of)));
+                      List::of,
+                      new FakeLeaderships())));
       standing.whenActive().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 

@@ -153,6 +153,7 @@ public abstract class ControllerFixture extends JUnitSuite {
                 List.of(),
                 replyTo,
                 null,
+                null,
                 null));
   }
 

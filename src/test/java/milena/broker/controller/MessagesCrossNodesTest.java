@@ -50,6 +50,7 @@ import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
 import milena.metadata.PromotionOffsets;
+import milena.metadata.ReleasedEpoch;
 import milena.metadata.ScramKeys;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
@@ -203,12 +204,14 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY),
             new Complaints(
                 List.of(ID),
-                List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1, true)))),
+                List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1, true))),
+            List.of(new ReleasedEpoch(new TopicIdPartition(ID, 0), 3))),
         new ClusterCommands.Demote(1, true, ref(ClusterCommands.Demoted.class)),
         new ClusterCommands.Demoted(FAILED, 7),
         new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),
         new ClusterCommands.RollbackAccepted(FAILED),
-        new Controller.HeartbeatReply(FAILED, true, false, true, 7, 0, 3_000),
+        new Controller.HeartbeatReply(
+            FAILED, true, false, true, 7, 0, 3_000, List.of(new TopicIdPartition(ID, 0))),
         new Controller.CreateTopics(
             List.of(placed, byHand), true, ref(Controller.TopicsCreated.class)),
         new Controller.TopicsCreated(

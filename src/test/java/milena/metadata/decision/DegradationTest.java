@@ -22,13 +22,11 @@ import milena.metadata.Complaints.Stall;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
-import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
-import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
+import milena.metadata.ReleasedEpoch;
 import milena.metadata.TopicEvent.PartitionChanged;
-import milena.metadata.decision.NodeSessions.Claim;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -44,11 +42,11 @@ public class DegradationTest extends JUnitSuite {
   private record Wait(int broker, Cause cause, int peer, long fromMs, long toMs) {}
 
   private final Diagnosis diagnosis = new Diagnosis(CONTROLLER, UNIT_MS);
+  private Handovers handovers = new Handovers(RULES, true);
   private final List<Wait> waits = new ArrayList<>();
   private final Map<Integer, Long> stuckAtSequence = new HashMap<>();
   private DegradationDecisions decisions = new DegradationDecisions(RULES, UNIT_MS);
   private ClusterImage image = cluster(3, Images.partition(2, 3, 1));
-  private boolean probeStalls = true;
   private Set<Integer> full = Set.of();
   private long nowMs;
 
@@ -174,7 +172,7 @@ public class DegradationTest extends JUnitSuite {
   /** A slow replica still has every record, which the loss of the other would otherwise take. */
   @Test
   public void pausesAndASlowDiskLeaveTwoReplicasInSync() {
-    decisions = new DegradationDecisions(new ElectionRules(1, false), UNIT_MS);
+    use(new ElectionRules(1, false));
     image = cluster(3, Images.partition(2, 3));
     stutter(2, 6_000);
     pass(6_000);
@@ -189,7 +187,7 @@ public class DegradationTest extends JUnitSuite {
 
   @Test
   public void complaintsOfPeersLeaveTwoReplicasInSync() {
-    decisions = new DegradationDecisions(new ElectionRules(1, false), UNIT_MS);
+    use(new ElectionRules(1, false));
     image = cluster(3, Images.partition(2, 3));
     stall(3, Cause.NETWORK, 2, 60_000);
     pass(4_000);
@@ -199,36 +197,10 @@ public class DegradationTest extends JUnitSuite {
     assertPartition(3, List.of(3));
   }
 
-  @Test
-  public void aLoneLeaderMakesWayOnlyForAnEligibleReplicaThatCannotFetchFromIt() {
-    image = cluster(3, ledAloneBy2(List.of(1)));
-    stutter(2, 10_000);
-    pass(10_000);
-    assertEquals(Set.of(2), degraded().keySet());
-    pass(6_000);
-    stall(3, Cause.NETWORK, 2, 60_000);
-    pass(4_000);
-    assertPartition(2, List.of(2));
-
-    stall(1, Cause.NETWORK, 2, 60_000);
-    pass(4_000);
-    assertPartition(1, List.of(1));
-    assertEquals(List.of(2), partition().elr());
-  }
-
-  @Test
-  public void aLoneLeaderWhoseDiskHangsMakesWayForAnEligibleReplica() {
-    image = cluster(3, ledAloneBy2(List.of(1)));
-    stall(2, Cause.DISK_SLOW, NO_PEER, 60_000);
-    pass(4_000);
-    assertPartition(1, List.of(1));
-  }
-
   /** Its replacement would truncate the records that it alone has acknowledged with acks=1. */
   @Test
-  public void aLoneLeaderStaysWhileOnlyItsAppendsAreLate() {
+  public void aLoneLeaderIsNeverReplacedByAnEligibleReplica() {
     image = cluster(3, ledAloneBy2(List.of(1)));
-    probeStalls = false;
     stall(2, Cause.DISK_SLOW, NO_PEER, 60_000);
     pass(30_000);
     assertEquals(Map.of(2, Cause.DISK_SLOW), degraded());
@@ -246,15 +218,6 @@ public class DegradationTest extends JUnitSuite {
   private static PartitionImage ledAloneBy2(List<Integer> elr) {
     PartitionImage all = Images.partition(2, 3, 1);
     return new PartitionImage(all.replicas(), all.directories(), List.of(2), elr, 2, 0, 0);
-  }
-
-  @Test
-  public void aNewControllerMovesTheLeadersThatItsPredecessorLeft() {
-    PartitionImage before = partition();
-    demote(2, true);
-    image = image.apply(new PartitionChanged(id(), partition().ledBy(2, before.isr())));
-    image = Images.after(image, new ElectionDecisions(RULES).electMissing(image));
-    assertEquals(3, partition().leader());
   }
 
   /** The leader rejects writes while the ELR has a member. */
@@ -289,11 +252,11 @@ public class DegradationTest extends JUnitSuite {
       assertEquals(Stage.PROBATION, Degradation.worstOf(image, 2).stage());
     }
     image = image.apply(new PartitionChanged(id(), partition().ledBy(3, List.of(3, 1, 2))));
-    ElectionDecisions elections = new ElectionDecisions(RULES);
-    assertEquals(0, (int) elections.balance(image).reply());
+    pass(STEP_MS);
+    assertEquals(3, partition().leader());
     pass(300_000);
     assertEquals(Map.of(), Degradation.of(image, 2));
-    assertEquals(1, (int) elections.balance(image).reply());
+    assertEquals(2, partition().leader());
   }
 
   @Test
@@ -351,25 +314,9 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
-  public void aNodeOfThePreviousReleaseEndsAllDegradations() {
-    demote(3, true);
-    full = Set.of(2);
-    pass(STEP_MS);
-    MemberNode old = new MemberNode(1, "host", 1, 10, true);
-    image =
-        Images.after(
-            image,
-            MembershipDecisions.announce(
-                image, old, FormatVersion.OF_PREVIOUS_RELEASE, Claim.GRANTED));
-    pass(5_000);
-    assertEquals(Map.of(), degraded());
-    assertEquals(Errors.INVALID_REQUEST, demote(3, true));
-  }
-
-  @Test
   public void aFollowerThatCatchesUpReplacesADegradedLeaderInACleanElection() {
     ElectionRules rules = new ElectionRules(1, true);
-    decisions = new DegradationDecisions(rules, UNIT_MS);
+    use(rules);
     image = Images.after(image, alterIsr(rules, 2));
     full = Set.of(2);
     pass(STEP_MS);
@@ -378,7 +325,8 @@ public class DegradationTest extends JUnitSuite {
     var joined = alterIsr(rules, 2, 3);
     assertEquals(List.of(), RiskyElection.among(image, joined.events()));
     image = Images.after(image, joined);
-    assertPartition(3, List.of(2, 3));
+    handOver();
+    assertPartition(3, List.of(3));
   }
 
   private Proposal<?> alterIsr(ElectionRules rules, int... isr) {
@@ -388,9 +336,15 @@ public class DegradationTest extends JUnitSuite {
     return new InSyncDecisions(rules).alter(image, isr[0], 100 + isr[0], List.of(change));
   }
 
+  private void use(ElectionRules rules) {
+    decisions = new DegradationDecisions(rules, UNIT_MS);
+    handovers = new Handovers(rules, true);
+  }
+
   private Errors demote(int broker, boolean isDemoted) {
     var proposal = decisions.demote(image, broker, isDemoted, nowMs);
     image = Images.after(image, proposal);
+    handOver();
     return proposal.reply().toError();
   }
 
@@ -420,6 +374,17 @@ public class DegradationTest extends JUnitSuite {
           decisions.decide(image, diagnosis.diagnose(image, nowMs).findings(), nowMs, nowMs);
       assertEquals(List.of(), RiskyElection.among(image, events));
       image = image.applyAll(events);
+      handOver();
+    }
+  }
+
+  /** The leader releases its epoch as soon as it is asked. */
+  private void handOver() {
+    handovers.check(image);
+    int leader = partition().leader();
+    if (!handovers.wantedFrom(leader).isEmpty()) {
+      var released = List.of(new ReleasedEpoch(id(), partition().leaderEpoch()));
+      image = image.applyAll(handovers.complete(image, leader, released));
     }
   }
 
@@ -440,7 +405,7 @@ public class DegradationTest extends JUnitSuite {
                         each.cause == Cause.DISK_SLOW ? Images.directory(broker) : WHOLE_BROKER,
                         nowMs - each.fromMs,
                         nowMs - each.toMs,
-                        each.cause == Cause.DISK_SLOW && probeStalls))
+                        each.cause == Cause.DISK_SLOW))
             .toList());
   }
 

@@ -4,8 +4,6 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,24 +124,6 @@ public class ElectionDecisionsTest extends JUnitSuite {
     assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION, elect(image, ElectionType.PREFERRED, "t", 1));
     ClusterImage dead = without(without(image, 1), 2);
     assertEquals(Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, elect(dead, ElectionType.UNCLEAN, "t", 0));
-  }
-
-  @Test
-  public void aBrokerGetsATenthOfItsPreferredPartitionsAtATime() {
-    List<PartitionImage> all = new ArrayList<>();
-    all.addAll(Collections.nCopies(5, partition(List.of(2), List.of(), 2, 2)));
-    all.addAll(Collections.nCopies(7, partition(List.of(1, 2, 3), List.of(), 2, 2)));
-    all.addAll(Collections.nCopies(18, Images.partition(1, 2, 3)));
-    all.addAll(Collections.nCopies(100, Images.partition(2, 1, 3)));
-    ClusterImage image = image(all.toArray(PartitionImage[]::new));
-    List<Integer> steps = new ArrayList<>();
-    for (int i = 0; i < 4; i++) {
-      Proposal<Integer> step = elections.balance(image);
-      steps.add(step.reply());
-      assertEquals((int) step.reply(), step.events().size());
-      image = Images.after(image, step);
-    }
-    assertEquals("the first five can't return", List.of(3, 3, 1, 0), steps);
   }
 
   @Test

@@ -45,7 +45,7 @@ public class NodeReleasesTest extends JUnitSuite {
       assertEquals(Errors.DUPLICATE_BROKER_REGISTRATION, rejection.toError());
       assertTrue(
           rejection.message(),
-          rejection.message().contains("before 0.5: 2. Install 0.5 on all nodes first"));
+          rejection.message().contains("before 0.6: 2. Install 0.6 on all nodes first"));
     }
   }
 
@@ -62,7 +62,7 @@ public class NodeReleasesTest extends JUnitSuite {
   public void anOlderNodeCannotJoinButOneThatWasThereFirstKeepsRunning() {
     Outcome rejection =
         NodeReleases.checkAnnouncement(Images.brokers(2), OTHER, OF_0_4, node -> true);
-    assertTrue(rejection.message(), rejection.message().contains("Install 0.5 or later"));
+    assertTrue(rejection.message(), rejection.message().contains("Install 0.6 or later"));
     assertTrue(
         NodeReleases.checkAnnouncement(withOtherAt(OF_0_4), OTHER, OF_0_4, node -> true).ok());
   }

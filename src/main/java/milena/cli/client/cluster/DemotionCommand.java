@@ -34,23 +34,30 @@ abstract class DemotionCommand extends ClientCommand {
       String rest =
           leaders == 0
               ? "It leads no partition."
-              : "It still leads %d %s without a better in-sync replica."
-                  .formatted(leaders, leaders == 1 ? "partition" : "partitions");
+              : "It still leads %s, until a better in-sync replica has all acknowledged records."
+                  .formatted(partitions(leaders));
       tell("Demoted broker " + broker + ". " + rest, Map.of("broker", broker, "leaders", leaders));
       exitWithProblemIf(leaders > 0);
     }
   }
 
-  @Command(name = "promote", description = "Ends a broker's demotion or degradation.")
+  @Command(
+      name = "promote",
+      description =
+          "Ends a broker's demotion, degradation or probation, and returns its leadership.")
   static final class Promote extends DemotionCommand {
     @Override
     protected void run() {
       long leaders = send(false);
       tell(
-          "Promoted broker %d. It may join the ISR, and leads again after the next election of preferred leaders."
-              .formatted(broker),
+          "Promoted broker %d. It leads %s, and takes back any others as soon as it is in sync."
+              .formatted(broker, partitions(leaders)),
           Map.of("broker", broker, "leaders", leaders));
     }
+  }
+
+  static String partitions(long count) {
+    return count + (count == 1 ? " partition" : " partitions");
   }
 
   /** Returns how many partitions the broker leads afterwards. */

@@ -1,7 +1,8 @@
 package milena.kafka.api.admin.cluster;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import milena.broker.controller.ClusterCommands.Demote;
 import milena.broker.controller.ClusterCommands.Demoted;
 import milena.common.Outcome;
@@ -10,7 +11,8 @@ import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.wiring.ApiParts;
 import milena.metadata.ClusterImage;
-import milena.metadata.decision.DegradationDecisions;
+import milena.metadata.Degradation;
+import milena.metadata.PartitionImage;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -18,6 +20,8 @@ import org.apache.kafka.common.protocol.Errors;
 /** Handles {@link TaggedField#DEMOTE}, and passes other AlterPartitionReassignments requests on. */
 record DemoteHandler(ApiParts parts, AlterPartitionReassignmentsHandler reassignments)
     implements ApiHandler<AlterPartitionReassignmentsRequestData> {
+  /** Followers that keep up need far less. */
+  private static final int HANDOVER_TIMEOUT_MS = 10_000;
 
   @Override
   public CompletionStage<AlterPartitionReassignmentsResponseData> handle(
@@ -26,22 +30,42 @@ record DemoteHandler(ApiParts parts, AlterPartitionReassignmentsHandler reassign
     if (fields.length != 2 || fields[0] != (int) fields[0] || !request.topics().isEmpty()) {
       return reassignments.handle(context, request);
     }
-    // A controller of an earlier release wouldn't even respond.
-    Outcome supported = DegradationDecisions.checkSupport(parts.images().current());
-    if (!supported.ok()) {
-      return CompletableFuture.completedFuture(failure(supported));
-    }
     int broker = (int) fields[0];
+    boolean isDemoted = fields[1] != 0;
+    int timeoutMs = request.timeoutMs();
     return parts
         .controller()
-        .<Demoted>ask(request.timeoutMs(), replyTo -> new Demote(broker, fields[1] != 0, replyTo))
+        .<Demoted>ask(timeoutMs, replyTo -> new Demote(broker, isDemoted, replyTo))
         .thenCompose(
-            reply ->
-                parts
-                    .waits()
-                    .until(image -> image.lastSequence() >= reply.sequence(), request.timeoutMs())
-                    .thenApplyAsync(
-                        image -> respond(reply.outcome(), image, broker), parts.blocking()));
+            reply -> {
+              Predicate<ClusterImage> isApplied = image -> image.lastSequence() >= reply.sequence();
+              Predicate<ClusterImage> isDone =
+                  isApplied.and(
+                      image -> !reply.outcome().ok() || hasMoved(image, broker, isDemoted));
+              return parts
+                  .waits()
+                  .until(isDone, Math.min(HANDOVER_TIMEOUT_MS, timeoutMs / 2))
+                  .thenCompose(moved -> parts.waits().until(isApplied, timeoutMs / 2))
+                  .thenApplyAsync(
+                      image -> respond(reply.outcome(), image, broker), parts.blocking());
+            });
+  }
+
+  private static boolean hasMoved(ClusterImage image, int broker, boolean isDemoted) {
+    boolean isActive = image.brokers().containsKey(broker) && image.brokers().get(broker).active();
+    return !isActive
+        || partitions(image)
+            .noneMatch(
+                each ->
+                    isDemoted
+                        ? each.leader() == broker && Degradation.hasBetterLeader(image, each)
+                        : each.replicas().get(0) == broker
+                            && each.hasLeader()
+                            && each.leader() != broker);
+  }
+
+  private static Stream<PartitionImage> partitions(ClusterImage image) {
+    return image.topics().values().stream().flatMap(topic -> topic.partitions().stream());
   }
 
   /**
@@ -52,11 +76,7 @@ record DemoteHandler(ApiParts parts, AlterPartitionReassignmentsHandler reassign
     if (!outcome.ok() || image == null) {
       return failure(outcome.ok() ? Outcome.of(Errors.REQUEST_TIMED_OUT) : outcome);
     }
-    long leaders =
-        image.topics().values().stream()
-            .flatMap(topic -> topic.partitions().stream())
-            .filter(partition -> partition.leader() == broker)
-            .count();
+    long leaders = partitions(image).filter(each -> each.leader() == broker).count();
     return TaggedField.DEMOTE.putLongs(new AlterPartitionReassignmentsResponseData(), leaders);
   }
 

@@ -1,0 +1,217 @@
+package milena.metadata.decision;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import milena.common.TopicIdPartition;
+import milena.metadata.BrokerImage;
+import milena.metadata.ClusterImage;
+import milena.metadata.Degradation;
+import milena.metadata.Degradation.Stage;
+import milena.metadata.FormatVersion;
+import milena.metadata.MetadataEvent;
+import milena.metadata.PartitionImage;
+import milena.metadata.ReleasedEpoch;
+import milena.metadata.TopicImage;
+import milena.metadata.election.Election;
+
+/**
+ * Moves leadership away from degraded replicas, and back to preferred ones. Such a leader is
+ * running, and may be the only replica with records that it has acknowledged with acks=1. So the
+ * controller asks for the partition in its responses to heartbeats, and elects a successor only
+ * when the leader has {@linkplain ReleasedEpoch released} its epoch. The requests are kept in
+ * memory, for one controller term.
+ */
+public final class Handovers {
+  /** Keeps a heartbeat and its response below the frame size of messages between nodes. */
+  public static final int PER_HEARTBEAT_MAX = 1_000;
+
+  public static final int BALANCE_STEPS = 10;
+
+  private final ElectionRules rules;
+  private final boolean returnsAfterIncidents;
+
+  /** The partitions that the periodic balancing has chosen. */
+  private Set<TopicIdPartition> balancing = new HashSet<>();
+
+  /** The brokers that get all their leadership back as soon as they are healthy and in sync. */
+  private final Set<Integer> returning = new HashSet<>();
+
+  /** The last epoch in which each broker was active. */
+  private final Map<Integer, Long> activeEpochs = new HashMap<>();
+
+  /** By leader. */
+  private Map<Integer, List<TopicIdPartition>> wanted = Map.of();
+
+  /** The image that {@link #wanted} was derived from; null if it is outdated. */
+  private ClusterImage searched;
+
+  /**
+   * @param returnsAfterIncidents {@code auto.leader.rebalance.enable}
+   */
+  public Handovers(ElectionRules rules, boolean returnsAfterIncidents) {
+    this.rules = rules;
+    this.returnsAfterIncidents = returnsAfterIncidents;
+  }
+
+  /** Call it before the controller acts on a heartbeat, which may unfence the broker. */
+  public void observe(BrokerImage broker) {
+    if (broker.active()) {
+      activeEpochs.put(broker.id(), broker.epoch());
+    }
+    boolean isBackFromSilence =
+        broker.fenced() && activeEpochs.getOrDefault(broker.id(), -1L) == broker.epoch();
+    if (isBackFromSilence && returnsAfterIncidents) {
+      returnTo(broker.id());
+    }
+  }
+
+  public void returnTo(int broker) {
+    searched = returning.add(broker) ? null : searched;
+  }
+
+  /**
+   * Chooses more partitions for their preferred replicas. A broker that has not led yet runs that
+   * code slowly at first, so it gets its partitions in {@link #BALANCE_STEPS} calls.
+   *
+   * @return the number of newly chosen partitions
+   */
+  public int balance(ClusterImage image) {
+    Map<Integer, Long> room =
+        image.topics().values().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .collect(groupingBy(Handovers::preferred, HashMap::new, counting()));
+    room.replaceAll((broker, preferred) -> (preferred + BALANCE_STEPS - 1) / BALANCE_STEPS);
+    int before = balancing.size();
+    forEachDisplaced(
+        image,
+        (id, partition) -> {
+          if (room.get(preferred(partition)) > 0
+              && canReturn(image, partition)
+              && balancing.add(id)) {
+            room.merge(preferred(partition), -1L, Long::sum);
+          }
+        });
+    searched = null;
+    return balancing.size() - before;
+  }
+
+  /**
+   * Updates the requests. A leader of release 0.6 doesn't understand them, so it is replaced at
+   * once.
+   */
+  public List<MetadataEvent> check(ClusterImage image) {
+    if (image != searched) {
+      search(image);
+      searched = image;
+    }
+    MetadataDelta delta = new MetadataDelta(image);
+    wanted.forEach(
+        (leader, partitions) -> {
+          if (!NodeReleases.reads(image, leader, FormatVersion.WITH_HANDOVERS)) {
+            partitions.forEach(id -> new PartitionSweep(rules, delta).one(id, Election::handOver));
+          }
+        });
+    return delta.events();
+  }
+
+  private void search(ClusterImage image) {
+    Map<Integer, List<TopicIdPartition>> found = new TreeMap<>();
+    Set<TopicIdPartition> stillBalancing = new HashSet<>();
+    Set<Integer> stillReturning = new HashSet<>();
+    boolean isAnyDegraded = false;
+    for (BrokerImage broker : image.brokers().values()) {
+      if (broker.active()) {
+        activeEpochs.put(broker.id(), broker.epoch());
+      }
+      if (Degradation.worstOf(image, broker.id()).stage() != Stage.HEALTHY) {
+        isAnyDegraded = true;
+        if (returnsAfterIncidents) {
+          stillReturning.add(broker.id());
+        }
+      }
+    }
+    if (isAnyDegraded || !returning.isEmpty() || !balancing.isEmpty()) {
+      forEachDisplaced(
+          image,
+          (id, partition) -> {
+            boolean isReturning = returning.contains(preferred(partition));
+            if (isReturning && partition.leader() != preferred(partition)) {
+              stillReturning.add(preferred(partition));
+            }
+            boolean canReturn = canReturn(image, partition);
+            if (canReturn && balancing.contains(id)) {
+              stillBalancing.add(id);
+            }
+            if (canReturn && (isReturning || balancing.contains(id))
+                || Degradation.hasBetterLeader(image, partition)) {
+              found.computeIfAbsent(partition.leader(), any -> new ArrayList<>()).add(id);
+            }
+          });
+    }
+    wanted = found;
+    balancing = stillBalancing;
+    returning.clear();
+    returning.addAll(stillReturning);
+  }
+
+  /** Visits the partitions whose leader is not the preferred replica, or is degraded. */
+  private static void forEachDisplaced(
+      ClusterImage image, BiConsumer<TopicIdPartition, PartitionImage> visitor) {
+    for (TopicImage topic : image.topics().values()) {
+      int index = 0;
+      for (PartitionImage partition : topic.partitions()) {
+        if (partition.leader() != preferred(partition)
+            || !Degradation.of(image, partition.leader()).isEmpty()) {
+          visitor.accept(new TopicIdPartition(topic.id(), index), partition);
+        }
+        index++;
+      }
+    }
+  }
+
+  private static int preferred(PartitionImage partition) {
+    return partition.replicas().get(0);
+  }
+
+  private static boolean canReturn(ClusterImage image, PartitionImage partition) {
+    int preferred = preferred(partition);
+    return partition.leader() != preferred
+        && partition.isr().contains(preferred)
+        && ElectionRules.canLead(image, partition, preferred)
+        && Degradation.ofReplicas(image, partition).apply(preferred).stage() == Stage.HEALTHY;
+  }
+
+  /** The partitions that this broker should release. They take turns if they are too many. */
+  public List<TopicIdPartition> wantedFrom(int leader) {
+    List<TopicIdPartition> all = wanted.getOrDefault(leader, List.of());
+    if (all.size() > PER_HEARTBEAT_MAX) {
+      Collections.rotate(all, PER_HEARTBEAT_MAX);
+    }
+    return all.stream().limit(PER_HEARTBEAT_MAX).toList();
+  }
+
+  /** Ends the released epochs, even those that are no longer wanted: a release is final. */
+  public List<MetadataEvent> complete(
+      ClusterImage image, int leader, List<ReleasedEpoch> released) {
+    MetadataDelta delta = new MetadataDelta(image);
+    for (ReleasedEpoch each : released) {
+      PartitionImage partition = delta.image().partition(each.id());
+      if (partition != null
+          && partition.leader() == leader
+          && partition.leaderEpoch() == each.leaderEpoch()) {
+        new PartitionSweep(rules, delta).one(each.id(), Election::handOver);
+      }
+    }
+    return delta.events();
+  }
+}
