@@ -20,6 +20,12 @@ final class FollowerProgress {
   /** Whether the follower has caught up in its present broker epoch. */
   private boolean hasCaughtUp;
 
+  /** A follower that joins with a backlog gets the whole {@code replica.lag.time.max.ms} for it. */
+  private long joinedMs = Long.MIN_VALUE;
+
+  /** Whether the follower was removed for its lag, and has not moved since. */
+  private boolean isStuck;
+
   /** The leader doesn't propose the follower for the ISR before this time. */
   private long refusedUntilMs = Long.MIN_VALUE;
 
@@ -49,6 +55,7 @@ final class FollowerProgress {
       caughtUpMs = Math.max(caughtUpMs, fetchedMs);
       hasCaughtUp = true;
     }
+    isStuck &= offset == end && fromBrokerEpoch == brokerEpoch;
     brokerEpoch = fromBrokerEpoch;
     end = offset;
     fetchedMs = nowMs;
@@ -83,8 +90,21 @@ final class FollowerProgress {
     refusedUntilMs = ms;
   }
 
+  void onJoined(long nowMs) {
+    joinedMs = nowMs;
+  }
+
+  /** The high watermark goes on without it, and waits for it only after it has caught up again. */
+  void leaveBehind() {
+    hasCaughtUp = false;
+  }
+
+  void onRemovedForLag() {
+    isStuck = true;
+  }
+
   boolean mayPropose(long nowMs) {
-    return nowMs >= refusedUntilMs;
+    return !isStuck && nowMs >= refusedUntilMs;
   }
 
   boolean keepsUp(long lagMaxMs, long nowMs) {
@@ -92,7 +112,7 @@ final class FollowerProgress {
   }
 
   boolean lags(long leaderEnd, long lagMaxMs, long nowMs) {
-    return end < leaderEnd && nowMs - caughtUpMs > lagMaxMs;
+    return end < leaderEnd && nowMs - Math.max(caughtUpMs, joinedMs) > lagMaxMs;
   }
 
   FollowerPosition position(int broker, long nowMs) {

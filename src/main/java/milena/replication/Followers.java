@@ -77,6 +77,25 @@ final class Followers {
     }
   }
 
+  /** The controller has changed the ISR. */
+  void onInSyncChanged(Set<Integer> before, Set<Integer> now, long nowMs) {
+    followers.forEach(
+        (id, progress) -> {
+          if (now.contains(id) && !before.contains(id)) {
+            progress.onJoined(nowMs);
+          } else if (before.contains(id) && !now.contains(id)) {
+            progress.leaveBehind();
+          }
+        });
+  }
+
+  /**
+   * Their last offsets may equal a high watermark that stands still, which would add them again.
+   */
+  void onRemovedForLag(Set<Integer> lagging) {
+    lagging.forEach(id -> followers.get(id).onRemovedForLag());
+  }
+
   /** The follower isn't proposed for the ISR before this time. */
   void refusedUntil(int follower, long ms) {
     followers.get(follower).refusedUntil(ms);

@@ -18,8 +18,8 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>The leader proposes to add a follower that has reached the high watermark and the start of
  * this leader epoch, and so has all records committed under earlier leaders. It proposes to remove
- * one that has not caught up for {@code replica.lag.time.max.ms}, or that is degraded. One change
- * at a time:
+ * one that has not caught up for {@code replica.lag.time.max.ms}, or that is degraded. A follower
+ * that has lagged must fetch more before it returns. One change at a time:
  *
  * <pre>
  *              propose                        onDecided: the controller's decision
@@ -121,7 +121,9 @@ public final class LeaderState {
     if (members.partitionEpoch() <= partitionEpoch) {
       return false;
     }
+    Set<Integer> before = inSync.committed();
     apply(members, nowMs);
+    followers.onInSyncChanged(before, inSync.committed(), nowMs);
     advance(nowMs);
     return true;
   }
@@ -247,6 +249,7 @@ public final class LeaderState {
             new InSyncReplicas.PendingExpand(
                 inSync.committed(), follower, followers.brokerEpoch(follower), false);
       } else {
+        followers.onRemovedForLag(lagging);
         inSync = new InSyncReplicas.PendingShrink(inSync.committed(), leaving);
       }
       pendingRequests = 0;
