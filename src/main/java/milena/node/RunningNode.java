@@ -42,6 +42,7 @@ import milena.node.serving.BrokerNetwork;
 import milena.node.serving.NodeConsole;
 import milena.node.serving.NodeNetwork;
 import milena.node.settings.BootstrapEvents;
+import milena.node.settings.DefaultRemotingPort;
 import milena.node.settings.HttpSettings;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Settings;
@@ -62,6 +63,7 @@ import org.slf4j.LoggerFactory;
 final class RunningNode implements NodeGuardian.EndListener {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
+  private final DefaultRemotingPort defaultPort;
   private final NodeConfig config;
   private final ClientFilter filter;
   private final Runnable onEnd;
@@ -90,7 +92,8 @@ final class RunningNode implements NodeGuardian.EndListener {
    * @param onRemoved called once when the cluster removes this run, which must then end
    */
   RunningNode(Settings settings, ClientFilter filter, Runnable onEnd, Runnable onRemoved) {
-    this.config = NodeConfig.of(settings);
+    this.defaultPort = DefaultRemotingPort.claim(NodeConfig.of(settings));
+    this.config = defaultPort.config();
     this.features = new NodeFeatures(config);
     this.readiness =
         new Readiness(config.broker().nodeId(), System.nanoTime(), config.readinessTimeout());
@@ -108,7 +111,7 @@ final class RunningNode implements NodeGuardian.EndListener {
    *     then
    */
   void start() {
-    try {
+    try (defaultPort) {
       open();
     } catch (Throwable failure) {
       CannotStart explained = explain(failure);

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import milena.broker.raft.RaftSettings;
 import milena.common.StartFailure;
+import milena.node.settings.DefaultRemotingPort;
 import milena.node.settings.HttpSettings;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Remoting;
@@ -152,6 +153,24 @@ public class NodeConfigTest extends JUnitSuite {
     assertEquals(2, SettingsCheck.of(Settings.of(wrong)).problems().size());
     assertEquals(
         1, SettingsCheck.of(Settings.of(with("milena.remote.port", "70000"))).problems().size());
+  }
+
+  @Test
+  public void oneBrokerOfAHostGetsTheDefaultRemotingPort() {
+    // An address of its own keeps this test apart from others on the machine.
+    long pid = ProcessHandle.current().pid();
+    Map<String, String> settings = brokerOnly();
+    settings.put(
+        "listeners", "PLAINTEXT://127.9.%d.%d:9092".formatted(pid / 250 % 250, 1 + pid % 250));
+    NodeConfig config = NodeConfig.of(Settings.of(settings));
+    settings.put("milena.remote.port", "9493");
+    try (var first = DefaultRemotingPort.claim(config);
+        var second = DefaultRemotingPort.claim(config);
+        var explicit = DefaultRemotingPort.claim(NodeConfig.of(Settings.of(settings)))) {
+      assertEquals(9493, first.config().remoting().port());
+      assertEquals(0, second.config().remoting().port());
+      assertEquals(9493, explicit.config().remoting().port());
+    }
   }
 
   private static Map<String, String> brokerOnly() {

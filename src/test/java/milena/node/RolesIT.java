@@ -82,6 +82,7 @@ public class RolesIT extends JUnitSuite {
       lines.add("listeners=CONTROLLER://" + HOST + ":" + ports.get(id));
     } else {
       lines.add("process.roles=broker");
+      lines.add("milena.remote.port=0");
       lines.add("listeners=PLAINTEXT://" + HOST + ":" + ports.get(id));
     }
     Path file = folder.getRoot().toPath().resolve(id + ".properties");

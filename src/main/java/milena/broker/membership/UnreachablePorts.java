@@ -113,7 +113,7 @@ public final class UnreachablePorts extends AbstractActor {
         .log(
             LOG,
             "Node {} can't connect to the node at {}: {}. If a broker runs there, this is its"
-                + " milena.remote.port, which all nodes must reach: set it to a fixed port, and open that port.",
+                + " milena.remote.port, which all nodes must reach: open that port.",
             problems.nodeId(),
             name,
             reason);

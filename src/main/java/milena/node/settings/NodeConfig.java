@@ -49,7 +49,7 @@ public record NodeConfig(
   public static final String REQUIRE_ENCRYPTED_DISKS = "milena.require-encrypted-disks";
   private static final String JMX = "milena.jmx";
   private static final String SCHEMA_MAX_BYTES = "milena.schema.max-bytes";
-  private static final String REMOTE_PORT = "milena.remote.port";
+  static final String REMOTE_PORT = "milena.remote.port";
   private static final String STOP_TIMEOUT = "milena.stop-timeout";
   private static final Logger LOG = LoggerFactory.getLogger(NodeConfig.class);
 
@@ -101,6 +101,21 @@ public record NodeConfig(
     } catch (ConfigException e) {
       throw new StartFailure(e.getMessage(), e);
     }
+  }
+
+  NodeConfig withFreeRemotingPort() {
+    return new NodeConfig(
+        broker,
+        local,
+        actors,
+        initialUsers,
+        voters,
+        Remoting.of(broker, voters, 0),
+        rest,
+        stopTimeout,
+        schemaMaxBytes,
+        remarks,
+        problems);
   }
 
   /** The directory of the mirror sources' files; empty if mirroring is disabled. */

@@ -116,6 +116,9 @@ final class ClusterLayout {
             .filter(each -> each.getValue().role() != Role.BROKER)
             .map(each -> each.getKey() + "@" + address(each.getValue().controller()))
             .collect(Collectors.joining(",")));
+    if (place.role() == Role.BROKER) {
+      settings.put("milena.remote.port", "0");
+    }
     String replicas = Integer.toString(replicas());
     settings.put("default.replication.factor", replicas);
     settings.put("offsets.topic.replication.factor", replicas);

@@ -26,6 +26,7 @@ final class Cluster implements AutoCloseable {
       settings.put("node.id", String.valueOf(id));
       brokers.add(TestBroker.start(kind, settings));
       settings.put("process.roles", "broker");
+      settings.put("milena.remote.port", "0");
       settings.put(VOTERS, read(brokers.get(0).config()).get(VOTERS));
     }
     List<InetSocketAddress> addresses = brokers.stream().map(TestBroker::address).toList();
