@@ -96,6 +96,7 @@ final class ChaosRun {
   private Optional<StandbyCluster> standby;
   private TransactionClients transactions;
   private StreamClients streams;
+  private LeaderAcks leaderAcks;
   private Optional<SecureClients> secure = Optional.empty();
 
   private ChaosRun(Options options) throws IOException {
@@ -211,6 +212,8 @@ final class ChaosRun {
       changelog.start(new Random(random.nextLong()));
       streams = new StreamClients(cluster.bootstrapServers(), history);
       streams.start(new Random(options.seed()));
+      leaderAcks = new LeaderAcks(cluster.bootstrapServers(), history);
+      leaderAcks.start();
       Topics topics = new Topics(admin, history, new Random(random.nextLong()), this::tell);
       PartitionChanges changes =
           new PartitionChanges(
@@ -273,6 +276,7 @@ final class ChaosRun {
         secure.get().finish(PROGRESS_SECONDS);
         tell(secure.get().shareGroup().summary());
       }
+      String withAcksOne = leaderAcks.finish(cluster.nodes());
       long there = clients.readAll();
       checkStandby();
       Map<TopicPartition, List<Integer>> holders = new HashMap<>();
@@ -297,7 +301,7 @@ final class ChaosRun {
         keepDisks(place, cluster);
       }
       String story =
-          "%d acknowledged, %d there, %d read, %d commits, %d batches compared, %s, %s, %s, %s, %s, %s, %s, %s"
+          "%d acknowledged, %d there, %d read, %d commits, %d batches compared, %s, %s, %s, %s, %s, %s, %s, %s, %s"
               .formatted(
                   history.acknowledgements(),
                   there,
@@ -311,7 +315,8 @@ final class ChaosRun {
                   changes.told(),
                   encrypted.told(),
                   tiered.told(),
-                  rereaders.told());
+                  rereaders.told(),
+                  withAcksOne);
       Map<String, Integer> errors = clients.errors();
       errors.putAll(transactions.errors());
       errors.putAll(streams.errors());
@@ -343,7 +348,7 @@ final class ChaosRun {
 
   private void createTopics(Admin admin) throws Exception {
     Map<String, Integer> topics = new TreeMap<>();
-    admin.createTopics(List.of(ChangelogClients.topic())).all().get();
+    admin.createTopics(List.of(ChangelogClients.topic(), LeaderAcks.topic())).all().get();
     admin.createTopics(StreamClients.topics()).all().get();
     uncompacted.forEach(p -> topics.merge(p.topic(), 1, Integer::sum));
     int index = 0;
@@ -371,10 +376,17 @@ final class ChaosRun {
     int steps = 0;
     while (System.nanoTime() < end) {
       Thread.sleep(300 + random.nextInt(5_000));
-      if (!options.actions().isEmpty() && (steps + 1) % options.operatorEvery() == 0) {
+      long beganNanos = System.nanoTime();
+      boolean isOperated =
+          !options.actions().isEmpty() && (steps + 1) % options.operatorEvery() == 0;
+      int killsBefore = faults.kills();
+      if (isOperated) {
         operator.act();
       } else {
         faults.step();
+      }
+      if (isOperated || faults.kills() > killsBefore) {
+        leaderAcks.onCrashSince(beganNanos);
       }
       if (++steps % CALM_EVERY == 0) {
         faults.mendAll();

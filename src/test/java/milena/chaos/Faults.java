@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import milena.chaos.Finding.Kind;
 import milena.chaos.process.NodeProcess;
 import milena.chaos.process.Place;
@@ -112,6 +113,13 @@ final class Faults {
 
   Map<Fault, Integer> counts() {
     return counts;
+  }
+
+  /** How many faults have killed processes. */
+  int kills() {
+    return Stream.of(Fault.KILL, Fault.KILL_MAJORITY, Fault.KILL_ALL)
+        .mapToInt(each -> counts.getOrDefault(each, 0))
+        .sum();
   }
 
   /** Whether something is broken now. */

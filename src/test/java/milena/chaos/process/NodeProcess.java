@@ -95,9 +95,18 @@ public final class NodeProcess {
   }
 
   public boolean hasSaid(String words) {
+    return outputFrom(saidBefore).contains(words);
+  }
+
+  /** The output of all runs. */
+  public String output() {
+    return outputFrom(0);
+  }
+
+  private String outputFrom(long position) {
     try (InputStream in = Files.newInputStream(output)) {
-      in.skipNBytes(saidBefore);
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8).contains(words);
+      in.skipNBytes(position);
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
