@@ -30,6 +30,8 @@ public record Problem(Kind kind, int node, String text) {
     NODE_DOWN("node down"),
     /** A broker or log directory that stalled writes is kept out of their path. */
     DEGRADED("degraded"),
+    /** A broker stalls writes, and can't be degraded. */
+    STALL("writes stall"),
     /** A running controller does not keep up with the metadata log. */
     VOTER_LAG("controller lags"),
     STARTING("starting"),
@@ -42,6 +44,8 @@ public record Problem(Kind kind, int node, String text) {
     /** Any other problem, including kinds that only later releases know. */
     OTHER("fault"),
     DEMOTED("demoted"),
+    /** A broker or log directory has recovered, and its leadership has yet to return. */
+    PROBATION("probation"),
     DISK_LOW("disk nearly full"),
     KEY_WARNING("keys"),
     MIRROR_WARNING("mirror"),
@@ -60,7 +64,7 @@ public record Problem(Kind kind, int node, String text) {
     }
 
     public boolean isDegradation() {
-      return this == DEGRADED || this == DEMOTED;
+      return this == DEGRADED || this == DEMOTED || this == PROBATION;
     }
 
     /** False for a warning: the cluster still does all that it should. */

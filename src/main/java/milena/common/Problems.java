@@ -80,7 +80,7 @@ public final class Problems {
 
   private void log(Problem problem) {
     switch (problem.kind()) {
-      case NO_MAJORITY, NODE_DOWN, NO_LINK, DEGRADED, VOTER_LAG, STARTING ->
+      case NO_MAJORITY, NODE_DOWN, NO_LINK, DEGRADED, STALL, PROBATION, VOTER_LAG, STARTING ->
           outages.log(LOG, "{}", problem.text());
       default -> LOG.warn("{}", problem.text());
     }

@@ -294,4 +294,9 @@ public record ClusterImage(
         + ", nextProducerId=%d, membership=%s, security=%s, degradations=%s]"
             .formatted(nextProducerId, membership, security, degradations);
   }
+
+  /** Empty if the broker has no rack, or is unknown. */
+  public Optional<String> rackOf(int brokerId) {
+    return Optional.ofNullable(brokers.get(brokerId)).flatMap(BrokerImage::rack);
+  }
 }

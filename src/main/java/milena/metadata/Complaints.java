@@ -8,9 +8,12 @@ import org.apache.kafka.common.Uuid;
  * Holds what a broker reports in a heartbeat as evidence for a {@link Degradation}. Each heartbeat
  * repeats the stalls of the last two {@linkplain #unitMs units}, so a new controller needs only
  * one.
+ *
+ * @param responsive the leaders from which bytes have arrived in the last unit; null before release
+ *     0.7
  */
-public record Complaints(List<Uuid> fullDirectories, List<Stall> stalls) {
-  public static final Complaints NONE = new Complaints(List.of(), List.of());
+public record Complaints(List<Uuid> fullDirectories, List<Stall> stalls, List<Integer> responsive) {
+  public static final Complaints NONE = new Complaints(List.of(), List.of(), List.of());
   public static final int NO_PEER = -1;
 
   /** Short sessions are meant to speed up failover, not to degrade a broker for a hiccup. */
@@ -38,6 +41,7 @@ public record Complaints(List<Uuid> fullDirectories, List<Stall> stalls) {
   public Complaints {
     fullDirectories = List.copyOf(fullDirectories);
     stalls = List.copyOf(stalls);
+    responsive = responsive == null ? List.of() : List.copyOf(responsive);
   }
 
   /** How long stalls may take in all, within twice that time, before a broker is degraded. */

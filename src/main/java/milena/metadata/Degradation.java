@@ -4,7 +4,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
+import milena.common.Amounts;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -16,11 +18,11 @@ import org.apache.kafka.common.Uuid;
  *   HEALTHY ------------> DEGRADED --------------------------------------------------> PROBATION
  *      ^                     ^                      evidence                            |    |
  *      |                     +----------------------------------------------------------+    |
- *      +------------------------------ a longer time without evidence -----------------------+
+ *      +------------------------------ twice that time --------------------------------------+
  * </pre>
  *
- * @param sinceMs when it was degraded, by the controller's system clock
- * @param relapses how often it was degraded again during probation
+ * @param sinceMs when it entered this stage, by the controller's system clock
+ * @param relapses how often it was degraded again soon after its recovery
  * @param peers the brokers with which it had trouble
  */
 public record Degradation(
@@ -33,6 +35,9 @@ public record Degradation(
 
   public static final Degradation NONE =
       new Degradation(Stage.HEALTHY, Cause.OPERATOR, 0, 0, List.of());
+
+  private static final long PROBATION_MS = 20_000;
+  private static final int DOUBLINGS_MAX = 4;
 
   /** From the best leader to the worst. The names are a stored format. */
   public enum Stage {
@@ -55,9 +60,20 @@ public record Degradation(
     CONTROLLER,
     OPERATOR;
 
-    /** Whether the broker has observed the fault itself, so that no other node can be at fault. */
-    public boolean isOwn() {
-      return this == DISK_FULL || this == DISK_SLOW || this == PAUSES;
+    /** Says what was observed, and what to do. */
+    public String advice(int broker, List<Integer> peers) {
+      return switch (this) {
+        case DISK_FULL -> "Its disk was full: free some space.";
+        case DISK_SLOW -> "Its writes stalled: check the disk.";
+        case PAUSES ->
+            "Its process was paused repeatedly: check its garbage collection, and the load of its machine.";
+        case NETWORK ->
+            "Replication between it and other brokers (%s) stalled: check the network, and whether it is short of CPU time."
+                .formatted(Amounts.firstOf(peers));
+        case CONTROLLER ->
+            "It was fenced repeatedly, or got no metadata: check the network, its machine, and its log.";
+        case OPERATOR -> "To end that, run 'milena cluster promote %d'.".formatted(broker);
+      };
     }
   }
 
@@ -108,15 +124,25 @@ public record Degradation(
 
   /**
    * Whether a replica belongs outside this ISR: it is degraded, and enough other members are no
-   * worse. Only a full disk leaves a single copy at once. Any other replica may still keep up, and
-   * has {@code replica.lag.time.max.ms} for that.
+   * worse. Only a full disk leaves a single copy or a single rack at once. Any other replica may
+   * still keep up, and has {@code replica.lag.time.max.ms} for that.
    */
   public static boolean excludes(
-      int broker, Collection<Integer> isr, int minInSync, IntFunction<Degradation> replicas) {
+      int broker,
+      Collection<Integer> isr,
+      int minInSync,
+      IntFunction<Degradation> replicas,
+      IntFunction<Optional<String>> racks) {
     Degradation its = replicas.apply(broker);
-    return its.isInForce()
-        && isr.stream().filter(id -> id != broker && !replicas.apply(id).isWorseThan(its)).count()
-            >= Math.max(minInSync, its.cause == Cause.DISK_FULL ? 1 : 2);
+    if (!its.isInForce()) {
+      return false;
+    }
+    List<Integer> others =
+        isr.stream().filter(id -> id != broker && !replicas.apply(id).isWorseThan(its)).toList();
+    List<Optional<String>> otherRacks = others.stream().map(racks::apply).distinct().toList();
+    boolean isSpare =
+        others.size() > 1 && (otherRacks.size() > 1 || otherRacks.contains(racks.apply(broker)));
+    return others.size() >= minInSync && (isSpare || its.cause == Cause.DISK_FULL);
   }
 
   public boolean isInForce() {
@@ -127,7 +153,16 @@ public record Degradation(
     return stage.compareTo(other.stage) > 0;
   }
 
-  public Degradation onProbation() {
-    return new Degradation(Stage.PROBATION, cause, sinceMs, relapses, peers);
+  /** The factor by which the relapses lengthen both waits. */
+  public int backoff() {
+    return 1 << Math.min(relapses, DOUBLINGS_MAX);
+  }
+
+  public Degradation onProbation(long wallMs) {
+    return new Degradation(Stage.PROBATION, cause, wallMs, relapses, peers);
+  }
+
+  public long probationMs() {
+    return PROBATION_MS * backoff();
   }
 }

@@ -5,7 +5,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import milena.common.Amounts;
 import milena.common.Problem;
 import milena.common.Problem.Kind;
 import milena.common.Problems;
@@ -16,12 +15,12 @@ import milena.metadata.Complaints;
 import milena.metadata.Complaints.Stall;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
-import milena.metadata.decision.Diagnosis;
+import milena.metadata.Degradation.Stage;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Reports the cluster's degraded brokers, and this broker's long or repeated stalls. Those are
- * reported even if no broker can be degraded for them. Not thread-safe.
+ * Reports the cluster's degraded brokers, and this broker's lasting stalls, which need no
+ * controller to be seen. Not thread-safe.
  */
 final class DegradationReports {
   private final Problems problems;
@@ -51,9 +50,6 @@ final class DegradationReports {
     // A hung disk also stalls the fetches.
     List<Stall> ofDisks = stalls.stream().filter(each -> each.cause() == Cause.DISK_SLOW).toList();
     (ofDisks.isEmpty() ? stalls : ofDisks).forEach(each -> report(image, each));
-    if (!Degradation.affects(image, problems.nodeId())) {
-      Diagnosis.ofOwnStalls(problems.nodeId(), recent, unitMs).ifPresent(this::reportRepeated);
-    }
     reported.forEach(
         (key, line) -> {
           if (!found.containsKey(key)) {
@@ -64,52 +60,41 @@ final class DegradationReports {
   }
 
   private void report(ClusterImage image, int broker, Uuid directory, Degradation degradation) {
-    if (!degradation.isInForce()) {
-      return;
-    }
     String key = "degraded " + broker + " " + directory;
-    boolean isDemoted = directory.equals(Degradation.DEMOTION);
     String subject =
-        isDemoted || directory.equals(Degradation.WHOLE_BROKER)
+        directory.equals(Degradation.DEMOTION) || directory.equals(Degradation.WHOLE_BROKER)
             ? "Broker " + broker
             : "Log directory %s of broker %d".formatted(path(image, broker, directory), broker);
-    String text =
-        "%s has been %s since %s. Its replicas lead or stay in the ISR only where no others can. %s"
-            .formatted(
-                subject,
-                isDemoted ? "demoted" : "degraded",
-                Instant.ofEpochMilli(degradation.sinceMs()).truncatedTo(ChronoUnit.SECONDS),
-                advice(broker, degradation));
-    Problem problem = new Problem(isDemoted ? Kind.DEMOTED : Kind.DEGRADED, broker, text);
+    Problem problem = problem(broker, subject, degradation);
     if (isController || broker == problems.nodeId()) {
       problems.report(key, problem);
-      found.put(key, subject + " may join the ISR again.");
+      found.put(key, subject + " may lead again.");
     } else {
       problems.record(key, problem);
       found.put(key, null);
     }
   }
 
-  private static String advice(int broker, Degradation degradation) {
-    String evidence = evidence(broker, degradation.cause(), degradation.peers());
-    return degradation.cause() == Cause.OPERATOR
-        ? evidence
-        : evidence + " It returns by itself when the fault has ended.";
+  private static Problem problem(int broker, String subject, Degradation degradation) {
+    String advice = degradation.cause().advice(broker, degradation.peers());
+    if (degradation.stage() == Stage.PROBATION) {
+      String text =
+          "%s is on probation until %s: it may join the ISR, but leads again only then. %s";
+      long endMs = degradation.sinceMs() + degradation.probationMs();
+      return new Problem(Kind.PROBATION, broker, text.formatted(subject, time(endMs), advice));
+    }
+    Kind kind = degradation.stage() == Stage.DEMOTED ? Kind.DEMOTED : Kind.DEGRADED;
+    String text =
+        "%s has been %s since %s. Its replicas lead or stay in the ISR only where no others can. %s"
+            .formatted(subject, kind.title(), time(degradation.sinceMs()), advice);
+    return new Problem(
+        kind,
+        broker,
+        kind == Kind.DEMOTED ? text : text + " It returns by itself when the fault has ended.");
   }
 
-  private static String evidence(int broker, Cause cause, List<Integer> peers) {
-    return switch (cause) {
-      case DISK_FULL -> "Its disk was full: free some space.";
-      case DISK_SLOW -> "Its writes stalled: check the disk.";
-      case PAUSES ->
-          "Its process was paused repeatedly: check its garbage collection, and the load of its machine.";
-      case NETWORK ->
-          "Replication between it and other brokers stalled%s: check the network."
-              .formatted(peers.isEmpty() ? "" : " (" + Amounts.firstOf(peers) + ")");
-      case CONTROLLER ->
-          "It was fenced repeatedly, or got no metadata: check the network, its machine, and its log.";
-      case OPERATOR -> "To end that, run 'milena cluster promote %d'.".formatted(broker);
-    };
+  private static Instant time(long wallMs) {
+    return Instant.ofEpochMilli(wallMs).truncatedTo(ChronoUnit.SECONDS);
   }
 
   private void report(ClusterImage image, Stall stall) {
@@ -133,15 +118,6 @@ final class DegradationReports {
       problems.report("silent " + peer.id(), new Problem(Kind.NO_LINK, peer.id(), text));
       found.put("silent " + peer.id(), null);
     }
-  }
-
-  private void reportRepeated(Cause cause) {
-    int self = problems.nodeId();
-    String text =
-        "Broker %d delays writes, and is not degraded. %s"
-            .formatted(self, evidence(self, cause, List.of()));
-    problems.update("stalls", new Problem(Kind.OTHER, self, text));
-    found.put("stalls", null);
   }
 
   private static String path(ClusterImage image, int broker, Uuid directory) {

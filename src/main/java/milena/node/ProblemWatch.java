@@ -211,7 +211,8 @@ final class ProblemWatch {
         logDirectories().stream()
             .anyMatch(each -> hung.contains(each.id()) && each.path().equals(metadata));
     handOver.check(image, leader, isMetadataHung, Time.SYSTEM.hiResClockMs());
-    eviction.ifPresent(each -> each.check(image, hung, isMetadataHung, System.currentTimeMillis()));
+    eviction.ifPresent(
+        each -> each.check(image, !hung.isEmpty(), isMetadataHung, System.currentTimeMillis()));
   }
 
   private void checkQuorum(ClusterImage image, QuorumState quorum) {

@@ -5,10 +5,13 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Forwards a port to another one, as containers do. */
 public final class Forwarder implements AutoCloseable {
   private final ServerSocket server;
+  private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
   private volatile boolean closesEveryOther;
 
   private Forwarder(ServerSocket server) {
@@ -21,8 +24,11 @@ public final class Forwarder implements AutoCloseable {
   }
 
   public static Forwarder between(int listening, int port) throws IOException {
-    Forwarder forwarder =
-        new Forwarder(new ServerSocket(listening, 50, InetAddress.getLoopbackAddress()));
+    return between(InetAddress.getLoopbackAddress(), listening, port);
+  }
+
+  public static Forwarder between(InetAddress host, int listening, int port) throws IOException {
+    Forwarder forwarder = new Forwarder(new ServerSocket(listening, 50, host));
     start(() -> forwarder.acceptAll(port));
     return forwarder;
   }
@@ -45,6 +51,7 @@ public final class Forwarder implements AutoCloseable {
           from = server.accept();
         }
         Socket admitted = from;
+        connections.add(admitted);
         start(() -> connect(admitted, port));
       }
     } catch (IOException closed) {
@@ -75,6 +82,14 @@ public final class Forwarder implements AutoCloseable {
     Thread thread = new Thread(work, "forwarder");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** Closes the port and all connections. */
+  public void crash() throws IOException {
+    close();
+    for (Socket each : connections) {
+      each.close();
+    }
   }
 
   @Override

@@ -85,26 +85,13 @@ public class IndependentStartsIT extends JUnitSuite {
   }
 
   @Test
-  public void theWaitForAFrozenBrokerIsLoggedAndMayExceedTheRegistrationTimeout() throws Exception {
-    start(
-        MilenaCluster.builder()
-            .config(CONTROLLER, SESSION, "18000")
-            .config(3, "initial.broker.registration.timeout.ms", "15000"),
-        2);
+  public void aBrokerStartsBesideAFrozenOneThatKeepsItsSession() throws Exception {
+    start(MilenaCluster.builder().config(CONTROLLER, SESSION, "600000"), 2);
     cluster.stopNode(3);
     cluster.pauseNode(2);
-    CompletableFuture<Void> up = StartupThread.run("start", () -> startNode(3));
-
-    var problems = NodeRuns.runOf(cluster.node(CONTROLLER)).core().problems();
-    Await.until(
-        "the frozen broker is named",
-        () ->
-            problems
-                .all()
-                .toString()
-                .contains("Node 3 waits to join, because these nodes are silent: 2."));
-    up.get(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
-    write(3);
+    startAndWrite(List.of(3));
+    var images = NodeRuns.runOf(cluster.node(CONTROLLER)).core().images();
+    assertTrue(images.current().brokers().get(2).active());
   }
 
   @Test

@@ -135,7 +135,8 @@ final class BrokerProcess implements ImageSource {
     }
     return new Complaints(
         directory.space().isFull() ? List.of(directory.id()) : List.of(),
-        stalls.within(2 * world.patience.stallMs()));
+        stalls.within(2 * world.patience.stallMs()),
+        stalls.responsiveWithin(world.patience.stallMs()));
   }
 
   /** Models {@code LinkCheck}. */

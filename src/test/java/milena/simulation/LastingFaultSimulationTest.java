@@ -29,6 +29,9 @@ public class LastingFaultSimulationTest extends JUnitSuite {
 
   private static final int ELECTIONS_MAX = 4;
 
+  /** Leadership returns after the first incident, and may have to move again. */
+  private static final int FLAPPING_ELECTIONS_MAX = ELECTIONS_MAX + 2;
+
   @Rule public final SeedRule seeds = new SeedRule();
 
   @Test
@@ -74,7 +77,8 @@ public class LastingFaultSimulationTest extends JUnitSuite {
           repair.run();
           trial.pass(trial.world.random().nextInt(15_000));
         }
-        assertTrue(fault + ": " + trial.world.decided(0), trial.elections() <= ELECTIONS_MAX);
+        assertTrue(
+            fault + ": " + trial.world.decided(0), trial.elections() <= FLAPPING_ELECTIONS_MAX);
         trial.pass(90_000);
         assertEquals("" + fault, trial.world.brokers().size(), trial.world.decided(0).isr().size());
       }

@@ -7,6 +7,7 @@ import java.util.function.IntBinaryOperator;
 /** Delays, reorders, drops and repeats messages, and can be cut between any two places. */
 final class Network {
   static final int LOST = -1;
+  private static final int PACKET_MS = 100;
 
   private record Link(int from, int to) {}
 
@@ -15,6 +16,7 @@ final class Network {
   private final Set<Link> cut = new HashSet<>();
   private boolean faulty = true;
   private IntBinaryOperator delayMs = (from, to) -> 0;
+  private IntBinaryOperator bytesPerSecond = (from, to) -> Integer.MAX_VALUE;
 
   /**
    * @param leastMs what every message takes at least
@@ -56,6 +58,21 @@ final class Network {
     if (faulty && happenings.random().nextInt(20) == 0) {
       send(from, to, arrives);
     }
+  }
+
+  /** Sends a message in packets, which take their time on a narrow link. */
+  void stream(int from, int to, int bytes, Runnable onPacket, Runnable arrives) {
+    int rest = bytes - Math.max(1, bytesPerSecond.applyAsInt(from, to) / (1_000 / PACKET_MS));
+    if (rest <= 0) {
+      send(from, to, arrives);
+    } else if (!isCut(from, to) && delayMs.applyAsInt(from, to) != LOST) {
+      onPacket.run();
+      happenings.in(PACKET_MS, () -> stream(from, to, rest, onPacket, arrives));
+    }
+  }
+
+  void narrow(IntBinaryOperator bytesPerSecond) {
+    this.bytesPerSecond = bytesPerSecond;
   }
 
   /** One way only, as broken networks do. */

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -279,6 +280,27 @@ final class ReplicaDriver {
         };
     short acks = (short) (all && world.bug != Bug.ACKNOWLEDGE_EARLY ? -1 : 1);
     tell(new Append(batch, acks, AppendOrigin.CLIENT, -1, Long.MAX_VALUE, listener));
+  }
+
+  /** Appends one record with acks=1, and passes it on if it is acknowledged. */
+  void produceToLeader(Consumer<Entry> acknowledged) {
+    AppendListener listener =
+        result -> {
+          if (result.error() == Errors.NONE) {
+            // The files are read when the replica's step has ended.
+            world.happenings.in(
+                0,
+                () -> acknowledged.accept(Objects.requireNonNull(files.get(result.baseOffset()))));
+          }
+        };
+    tell(
+        new Append(
+            world.newBatch(-1, -1, 1),
+            (short) 1,
+            AppendOrigin.CLIENT,
+            -1,
+            Long.MAX_VALUE,
+            listener));
   }
 
   /** An operator deletes records, up to any that is committed. */

@@ -93,7 +93,7 @@ final class SimulatedController {
     this.logEndWaits = new LogEndWaits(SESSION_MS, clock::nowMs);
     // The first controller's place is the id that stands for no peer.
     this.diagnosis = new Diagnosis(Network.controller(voter) - 1, world.patience.stallMs());
-    this.degradations = new DegradationDecisions(rules, world.patience.stallMs());
+    this.degradations = new DegradationDecisions(rules, 3 * world.patience.stallMs());
     this.handovers = new Handovers(rules, world.patience.stallMs() > 0);
     check();
   }
@@ -130,7 +130,7 @@ final class SimulatedController {
     if (world.patience.stallMs() > 0 && !writing) {
       long nowMs = clock.nowMs();
       List<MetadataEvent> events =
-          degradations.decide(image, diagnosis.diagnose(image, nowMs).findings(), nowMs, 0);
+          degradations.decide(image, diagnosis.diagnose(image, nowMs), nowMs, world.nowMs());
       if (!events.isEmpty()) {
         world.trace("degrading: %s", events);
         carryOut(() -> new Proposal<>(events, true), 0, done -> {});

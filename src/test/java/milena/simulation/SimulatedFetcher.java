@@ -42,6 +42,7 @@ final class SimulatedFetcher {
   private Request pending;
 
   private Response lastResponse;
+  private long retryAtMs;
 
   /** Null before the replica first follows. */
   private Stalls.Wait responding;
@@ -97,10 +98,15 @@ final class SimulatedFetcher {
   private void retryLater(int ms) {
     Request request = new Request(position, follower.broker.brokerEpoch());
     pending = request;
+    postponeRetry(request, ms);
+  }
+
+  private void postponeRetry(Request request, int ms) {
+    retryAtMs = world.nowMs() + ms;
     world.happenings.in(
         ms,
         () -> {
-          if (pending == request) {
+          if (pending == request && world.nowMs() >= retryAtMs) {
             fetch();
           }
         });
@@ -217,12 +223,20 @@ final class SimulatedFetcher {
 
   private void respond(
       ReplicaDriver leader, Request request, Response response, ByteBuffer records) {
-    world.network.send(
+    world.network.stream(
         leader.id,
         follower.id,
+        records.remaining(),
+        () -> {
+          if (pending == request && leader.broker.isUp()) {
+            responding.progress();
+            postponeRetry(request, RETRY_MS);
+          }
+        },
         () -> {
           if (pending == request) {
             pending = null;
+            responding.progress();
             responding.end();
             Position at = request.position();
             ResponseMemory memory =

@@ -213,10 +213,13 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   }
 
   private Complaints complaints() {
+    long unitMs = Complaints.unitMs(session.toMillis());
+    Stalls stalls = setup.state.stalls();
     Complaints complaints =
         new Complaints(
             setup.fullDirectories.get(),
-            setup.state.stalls().within(2 * Complaints.unitMs(session.toMillis())));
+            stalls.within(2 * unitMs),
+            stalls.responsiveWithin(unitMs));
     return complaints.equals(Complaints.NONE) ? null : complaints;
   }
 

@@ -21,6 +21,7 @@ import milena.metadata.Complaints;
 import milena.metadata.ConfigChange;
 import milena.metadata.CreatedTopic;
 import milena.metadata.DirectoryHistory;
+import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
@@ -564,7 +565,7 @@ public final class Controller {
 
     @Override
     public void reject(Outcome outcome) {
-      replyTo.tell(new NodeAnnounced(outcome, List.of(), 0));
+      replyTo.tell(new NodeAnnounced(outcome, FormatVersion.LATEST, 0));
     }
 
     @Override
@@ -585,9 +586,7 @@ public final class Controller {
           .map(
               outcome ->
                   new NodeAnnounced(
-                      outcome,
-                      term.liveness.awaitedBy(image, node),
-                      term.settings.session().toMillis()));
+                      outcome, FormatVersion.LATEST, term.settings.session().toMillis()));
     }
   }
 
@@ -596,10 +595,10 @@ public final class Controller {
    * as when another node has its id, and POSITION_OUT_OF_RANGE that its metadata has forked; after
    * any other error the run announces itself again.
    *
-   * @param awaited the silent members that keep the run from joining; null before release 0.6
+   * @param metadataVersion the latest that the controller reads; 0 before release 0.7
    * @param sessionMs the controller's session timeout; 0 if unknown
    */
-  public record NodeAnnounced(Outcome outcome, List<Integer> awaited, long sessionMs)
+  public record NodeAnnounced(Outcome outcome, int metadataVersion, long sessionMs)
       implements CborSerializable {}
 
   /**

@@ -1,5 +1,6 @@
 package milena.broker.controller;
 
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.persistence.typed.RecoveryCompleted;
@@ -115,6 +116,7 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
   public SignalHandler<ClusterImage> signalHandler() {
     return newSignalHandlerBuilder()
         .onSignal(RecoveryCompleted.instance(), this::onRecovered)
+        .onSignal(PostStop.instance(), image -> term.degradation.end())
         .build();
   }
 

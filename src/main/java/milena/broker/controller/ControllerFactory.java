@@ -3,15 +3,12 @@ package milena.broker.controller;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import milena.broker.controller.Controller.Command;
 import milena.broker.controller.LivenessDecisions.Probed;
-import milena.broker.controller.NodeProbe.Finding;
 import milena.common.config.ConfigRules;
 import milena.metadata.MemberNode;
-import milena.metadata.decision.NodeSessions;
 
 /** Creates the controller of one term. */
 public interface ControllerFactory {
@@ -25,7 +22,6 @@ public interface ControllerFactory {
    * @param clockMs a clock that only goes forward
    * @param random chooses ids and replicas
    * @param probe tests whether a silent node is dead
-   * @param isMember see {@link NodeSessions#dead}
    * @param counts counts what the controllers of all terms do
    */
   static ControllerFactory of(
@@ -34,7 +30,6 @@ public interface ControllerFactory {
       LongSupplier clockMs,
       RandomGenerator random,
       NodeProbe probe,
-      LongPredicate isMember,
       ControllerCounts counts) {
     return (raftTerm, formerLeader) ->
         CommandQueue.create(
@@ -43,12 +38,11 @@ public interface ControllerFactory {
               Consumer<MemberNode> prober =
                   node ->
                       context.pipeToSelf(
-                          probe.probe(node.host(), node.port()),
-                          (finding, failure) ->
-                              new Probed(node, failure == null ? finding : Finding.UNDECIDED));
+                          probe.hasExited(node),
+                          (hasExited, failure) -> new Probed(node, failure == null && hasExited));
               LivenessDecisions liveness =
                   new LivenessDecisions(
-                      settings, clockMs, formerLeader, counts, heartbeats, prober, isMember);
+                      settings, clockMs, formerLeader, counts, heartbeats, prober);
               ControllerTerm term = new ControllerTerm(settings, rules, clockMs, random, liveness);
               return Behaviors.withTimers(
                   timers -> new ControllerBehavior(raftTerm, context, timers, term, counts, taken));

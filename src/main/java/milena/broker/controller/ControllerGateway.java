@@ -210,10 +210,10 @@ public final class ControllerGateway extends AbstractBehavior<Object> {
     if (node != null && node.uid() == suspect.uid()) {
       setup
           .probe
-          .probe(node.host(), node.port())
+          .hasExited(node)
           .thenAccept(
-              finding -> {
-                if (finding == NodeProbe.Finding.DEAD) {
+              hasExited -> {
+                if (hasExited) {
                   rounds
                       .next(System.nanoTime())
                       .ifPresent(round -> setup.log.challenge(node.id(), round));

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import milena.common.OutageLog;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
 import milena.metadata.MetadataEvent;
@@ -20,7 +20,7 @@ import milena.metadata.decision.Policies;
  * @param founding the events that give a new cluster its users and feature levels
  * @param policies consulted before topics are created and settings changed
  * @param shared the settings that should be the same on all nodes
- * @param outages logs fenced brokers and dead nodes
+ * @param problems the health report of the controller's node
  */
 public record ControllerSettings(
     BrokerConfig node,
@@ -28,7 +28,7 @@ public record ControllerSettings(
     List<MetadataEvent> founding,
     Policies policies,
     Map<String, String> shared,
-    OutageLog outages) {
+    Problems problems) {
   /**
    * Short sessions are meant to speed up failover. Removal restarts a node, so it must not follow
    * from a GC pause or a busy start.

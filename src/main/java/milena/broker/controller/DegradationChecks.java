@@ -1,49 +1,78 @@
 package milena.broker.controller;
 
 import java.util.List;
-import milena.common.OutageLog;
+import milena.common.Amounts;
+import milena.common.Problem;
+import milena.common.Problems;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.DegradationDecisions;
 import milena.metadata.decision.Diagnosis;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import milena.metadata.decision.Diagnosis.Finding;
 
-/** Connects the {@link Diagnosis} to the {@link DegradationDecisions}, for one controller term. */
+/**
+ * Connects the {@link Diagnosis} to the {@link DegradationDecisions} for one controller term, and
+ * reports the stalls for which no broker is degraded.
+ */
 final class DegradationChecks {
-  private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
-  private static final long LOG_INTERVAL_MS = 60_000;
-
-  /** With fewer brokers, none is ever degraded. */
-  private static final int BROKERS_MIN = 3;
+  private static final String KEY = "stalls";
 
   final Diagnosis diagnosis;
   final DegradationDecisions decisions;
   private final EffectiveSettings settings;
-  private final OutageLog outages;
-  private long nextLogMs = Long.MIN_VALUE;
+  private final Problems problems;
 
   DegradationChecks(ControllerSettings controller) {
     long unitMs = Complaints.unitMs(controller.session().toMillis());
     this.diagnosis = new Diagnosis(controller.node().nodeId(), unitMs);
-    this.decisions = new DegradationDecisions(controller.elections(), unitMs);
+    this.decisions =
+        new DegradationDecisions(controller.elections(), DegradationDecisions.RECOVERY_MS);
     this.settings = new EffectiveSettings(controller.node(), null);
-    this.outages = controller.outages();
+    this.problems = controller.problems();
   }
 
   List<MetadataEvent> check(ClusterImage image, long nowMs, long wallMs) {
-    if (!settings.read(image).config().degradesBrokers()) {
-      return decisions.endAutomatic(image);
-    }
+    boolean isEnabled = settings.read(image).config().degradesBrokers();
     Diagnosis.Result found = diagnosis.diagnose(image, nowMs);
-    if (found.isWidespread() && image.brokers().size() >= BROKERS_MIN && nowMs >= nextLogMs) {
-      nextLogMs = nowMs + LOG_INTERVAL_MS;
-      outages.log(
-          LOG,
-          "Writes stall on half of the brokers or more, so no further broker is degraded. Check the load of their machines, and the network.");
+    List<MetadataEvent> events =
+        isEnabled ? decisions.decide(image, found, nowMs, wallMs) : decisions.endAutomatic(image);
+    if (events.isEmpty()) {
+      report(image, found.findings(), isEnabled);
     }
-    return decisions.decide(image, found.findings(), nowMs, wallMs);
+    return events;
+  }
+
+  private void report(ClusterImage image, List<Finding> findings, boolean isEnabled) {
+    List<Finding> ignored =
+        findings.stream()
+            .filter(each -> !DegradationDecisions.of(image, each.subject()).isInForce())
+            .toList();
+    if (ignored.isEmpty()) {
+      end();
+    }
+    for (Finding each : ignored) {
+      if (each.isConfirmed()) {
+        int broker = each.subject().broker();
+        List<Integer> all =
+            findings.stream().map(any -> any.subject().broker()).distinct().sorted().toList();
+        String reason =
+            isEnabled
+                ? "only a minority of the brokers may be. The brokers that stall are "
+                    + Amounts.firstOf(all)
+                : "milena.degradation.enable is false";
+        String text =
+            "Broker %d delays writes. %s It is not degraded, because %s."
+                .formatted(broker, each.cause().advice(broker, each.peers()), reason);
+        problems.update(KEY, new Problem(Problem.Kind.STALL, broker, text));
+        return;
+      }
+    }
+  }
+
+  /** Call it when the term ends. */
+  void end() {
+    problems.end(KEY, null);
   }
 }

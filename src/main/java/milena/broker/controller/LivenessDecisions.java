@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import milena.common.OutageLog;
 import milena.common.Outcome;
@@ -40,7 +39,7 @@ final class LivenessDecisions {
   private static final long SILENCE_MIN_MS = 3_000;
 
   /** The result of probing a node, which the controller sends to itself. */
-  record Probed(MemberNode node, NodeProbe.Finding finding) implements Controller.Command {
+  record Probed(MemberNode node, boolean hasExited) implements Controller.Command {
     @Override
     public void reject(Outcome outcome) {}
   }
@@ -48,7 +47,6 @@ final class LivenessDecisions {
   private final int ownId;
   private final OutageLog outages;
   private final Duration session;
-  private final long deadAfterMs;
   private final LongSupplier clockMs;
   private final BrokerDecisions brokers;
   private final BrokerSessions sessions;
@@ -56,14 +54,12 @@ final class LivenessDecisions {
   private final ControllerCounts counts;
   private final QueuedHeartbeats queued;
   private final Consumer<MemberNode> prober;
-  private final LongPredicate isMember;
 
   /** The runs of too old a release that this controller has heard, by node id. */
   private final Map<Integer, Long> tooOld = new HashMap<>();
 
   /**
    * @param prober starts a probe, whose result must come to {@link #probed}
-   * @param isMember see {@link NodeSessions#dead}
    */
   LivenessDecisions(
       ControllerSettings settings,
@@ -71,12 +67,10 @@ final class LivenessDecisions {
       int formerLeader,
       ControllerCounts counts,
       QueuedHeartbeats queued,
-      Consumer<MemberNode> prober,
-      LongPredicate isMember) {
+      Consumer<MemberNode> prober) {
     this.ownId = settings.node().nodeId();
-    this.outages = settings.outages();
+    this.outages = settings.problems().outages();
     this.session = settings.session();
-    this.deadAfterMs = settings.deadAfterMs();
     // Whatever makes a check late would also have delayed the heartbeats.
     this.clockMs = new PauseAwareClock(clockMs, settings.checkInterval().toMillis() * 3 / 2 + 1);
     this.brokers = new BrokerDecisions(settings.elections());
@@ -85,12 +79,11 @@ final class LivenessDecisions {
         new NodeSessions(
             settings.probeAfterMs(),
             Math.max(session.toMillis(), SILENCE_MIN_MS),
-            deadAfterMs,
+            settings.deadAfterMs(),
             this.clockMs.getAsLong());
     this.counts = counts;
     this.queued = queued;
     this.prober = prober;
-    this.isMember = isMember;
   }
 
   Proposal<BrokerDecisions.Registration> register(ClusterImage image, BrokerIdentity candidate) {
@@ -104,9 +97,17 @@ final class LivenessDecisions {
     queued.handled(new QueuedHeartbeats.Broker(beat.id(), beat.epoch()));
     if (image.hasBroker(beat.id(), beat.epoch())) {
       sessions.heard(beat.id(), beat.epoch(), beat.appliedSequence(), clockMs.getAsLong());
+      heardNodeOf(image, beat.id());
     }
     long appliedByOthers = beat.wantShutDown() ? sessions.appliedByOthers(image, beat.id()) : -1;
     return brokers.heartbeat(image, beat, appliedByOthers);
+  }
+
+  private void heardNodeOf(ClusterImage image, int broker) {
+    MemberNode node = image.membership().nodes().get(broker);
+    if (node != null) {
+      nodes.heard(node.uid(), clockMs.getAsLong());
+    }
   }
 
   /** Announces a run of a node. Another run with the same id is probed at once. */
@@ -138,16 +139,6 @@ final class LivenessDecisions {
         : Proposal.reply(supported);
   }
 
-  /** The ids of the silent members that keep this run from joining. */
-  List<Integer> awaitedBy(ClusterImage image, MemberNode node) {
-    return node.joined()
-        ? List.of()
-        : nodes.awaited(image.membership(), isMember, clockMs.getAsLong()).stream()
-            .map(MemberNode::id)
-            .filter(id -> id != node.id())
-            .toList();
-  }
-
   /** Another node suspects that this run is dead. */
   void suspect(ClusterImage image, long uid) {
     nodes.suspect(uid);
@@ -160,13 +151,8 @@ final class LivenessDecisions {
     probe(image);
     List<MetadataEvent> events = new ArrayList<>();
     ClusterImage rest = image;
-    for (MemberNode node : nodes.dead(image.membership(), isMember, clockMs.getAsLong())) {
-      long silenceMs = nodes.silenceMs(node, clockMs.getAsLong());
-      String why =
-          silenceMs < deadAfterMs
-              ? "it is silent, and keeps other nodes from joining"
-              : "silent for too long and unreachable";
-      List<MetadataEvent> removal = removeNode(rest, node, why).events();
+    for (MemberNode node : nodes.dead(image.membership(), clockMs.getAsLong())) {
+      List<MetadataEvent> removal = removeNode(rest, node, "silent for too long").events();
       events.addAll(removal);
       rest = rest.applyAll(removal);
     }
@@ -174,6 +160,7 @@ final class LivenessDecisions {
       return new Proposal<>(events, Outcome.SUCCESS);
     }
     List<BrokerImage> silent = sessions.expired(image, clockMs.getAsLong());
+    counts.silent.add(silent.size());
     return fence(image, silent, "silent for " + Seconds.text(session));
   }
 
@@ -181,6 +168,7 @@ final class LivenessDecisions {
     if (sender instanceof QueuedHeartbeats.Broker broker
         && image.hasBroker(broker.id(), broker.epoch())) {
       sessions.renew(broker.id(), broker.epoch(), clockMs.getAsLong());
+      heardNodeOf(image, broker.id());
     } else if (sender instanceof QueuedHeartbeats.Node node
         && image.membership().isPresent(node.id(), node.uid())) {
       nodes.heard(node.uid(), clockMs.getAsLong());
@@ -191,23 +179,23 @@ final class LivenessDecisions {
     nodes.toProbe(image.membership(), clockMs.getAsLong()).forEach(prober);
   }
 
-  /** A slow process gets a whole session, since its machine still responds. */
+  /** Fencing ends with the next heartbeat, but a removed node must restart. */
   Proposal<Outcome> probed(ClusterImage image, Probed probed) {
     MemberNode node = probed.node();
-    nodes.probed(node.uid());
-    return switch (probed.finding()) {
-      case DEAD -> removeNode(image, node, "its port refuses connections");
-      case UNREACHABLE -> {
-        queued.drain(sender -> renewSession(image, sender));
-        List<BrokerImage> silent = sessions.unreachable(image, node.id(), clockMs.getAsLong());
-        yield fence(image, silent, "its machine does not answer");
-      }
-      case UNDECIDED -> NOTHING;
-    };
+    String why = "its port refuses connections";
+    if (nodes.probed(node.uid(), probed.hasExited(), clockMs.getAsLong())) {
+      return removeNode(image, node, why);
+    }
+    BrokerImage broker = image.brokers().get(node.id());
+    boolean mustFence =
+        probed.hasExited()
+            && image.membership().isPresent(node.id(), node.uid())
+            && broker != null
+            && !broker.fenced();
+    return mustFence ? fence(image, List.of(broker), why) : NOTHING;
   }
 
   private Proposal<Outcome> fence(ClusterImage image, List<BrokerImage> silent, String why) {
-    counts.silent.add(silent.size());
     for (BrokerImage broker : silent) {
       outages.log(LOG, "Fencing broker {} (epoch {}): {}", broker.id(), broker.epoch(), why);
     }

@@ -1,20 +1,13 @@
 package milena.broker.controller;
 
 import java.util.concurrent.CompletionStage;
+import milena.metadata.MemberNode;
 
-/** Tests whether a silent node is alive. */
+/** Tests whether a silent node has exited. */
 public interface NodeProbe {
-
-  /** The result of a probe. */
-  enum Finding {
-    /** The machine refuses connections to the port. */
-    DEAD,
-    /** The machine doesn't respond: it is off or disconnected. */
-    UNREACHABLE,
-    /** The machine responds, or the probe failed. */
-    UNDECIDED
-  }
-
-  /** Connects to the port where other nodes reach this one. */
-  CompletionStage<Finding> probe(String host, int port);
+  /**
+   * Completes with true if the node's port refuses connections, and its own connections to this
+   * node are closed. A machine that doesn't respond proves nothing.
+   */
+  CompletionStage<Boolean> hasExited(MemberNode node);
 }

@@ -78,13 +78,24 @@ public final class Stalls {
     return stalls.subList(0, Math.min(stalls.size(), REPORTED_MAX));
   }
 
-  /** Times one operation after another. Only one thread may use it at a time. */
+  /** The peers from which bytes have arrived within this time. */
+  public List<Integer> responsiveWithin(long windowMs) {
+    long sinceMs = clockMs.getAsLong() - windowMs;
+    return waits.stream()
+        .filter(each -> each.progressMs > sinceMs)
+        .map(each -> each.peer)
+        .distinct()
+        .toList();
+  }
+
+  /** Times one operation after another. */
   public final class Wait {
     private final Cause cause;
     private final int peer;
     private final Uuid directory;
     private final boolean isProbe;
     private volatile long dueMs = NOT_WAITING;
+    private volatile long progressMs = Long.MIN_VALUE;
 
     private Wait(Cause cause, int peer, Uuid directory, boolean isProbe) {
       this.cause = cause;
@@ -95,34 +106,37 @@ public final class Stalls {
     }
 
     /** Does nothing if it has begun already, as before a retry. */
-    public void begin(long expectedMs) {
+    public synchronized void begin(long expectedMs) {
       if (dueMs == NOT_WAITING) {
         dueMs = clockMs.getAsLong() + expectedMs;
       }
     }
 
-    public void end() {
-      end(0);
+    /** Bytes have arrived from the peer, and the next ones are due at once. */
+    public synchronized void progress() {
+      progressMs = clockMs.getAsLong();
+      if (dueMs != NOT_WAITING) {
+        record(progressMs);
+        dueMs = progressMs;
+      }
     }
 
-    /**
-     * @param excusedMs how much longer than expected the operation has turned out to need
-     */
-    public void end(long excusedMs) {
-      long fromMs = dueMs;
-      if (fromMs == NOT_WAITING) {
-        return;
+    public synchronized void end() {
+      if (dueMs != NOT_WAITING) {
+        record(clockMs.getAsLong());
+        dueMs = NOT_WAITING;
       }
-      long nowMs = clockMs.getAsLong();
-      if (nowMs - fromMs - excusedMs >= STALL_MIN_MS) {
+    }
+
+    private void record(long nowMs) {
+      if (nowMs - dueMs >= STALL_MIN_MS) {
         synchronized (ended) {
           if (ended.size() == KEPT_MAX) {
             ended.removeFirst();
           }
-          ended.add(new Ended(this, fromMs + excusedMs, nowMs));
+          ended.add(new Ended(this, dueMs, nowMs));
         }
       }
-      dueMs = NOT_WAITING;
     }
 
     public void close() {

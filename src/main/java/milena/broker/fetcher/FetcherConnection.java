@@ -16,8 +16,12 @@ public interface FetcherConnection {
    */
   record Response(FetchResponseData response, ResponseMemory memory) {}
 
-  /** Sends a fetch; connects first if needed. */
-  CompletionStage<Response> fetch(FetchRequestData request);
+  /**
+   * Sends a fetch; connects first if needed.
+   *
+   * @param onBytes runs on the connection's thread whenever bytes arrive
+   */
+  CompletionStage<Response> fetch(FetchRequestData request, Runnable onBytes);
 
   /** Closes the connection; the pending fetch fails. */
   void close();

@@ -25,7 +25,6 @@ import milena.common.TopicIdPartition;
 import milena.log.TieredHistory;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.replication.FollowerState.Response;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -58,12 +57,6 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
    */
   private static final int PARTITIONS_PER_MS = 10;
 
-  /** Large responses take their time: 5 MB/s is no stall, on the network or on the disk. */
-  private static final int BYTES_PER_MS_MIN = 5_000;
-
-  /** A replica that catches up delays no write, and shares the bandwidth with many others. */
-  private static final int CATCH_UP_BYTES_PER_MS_MIN = 500;
-
   private record Responded(
       FetcherConnection by, FetcherConnection.Response reply, Throwable failure)
       implements FetcherCommand {}
@@ -80,7 +73,6 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   private final TimerScheduler<FetcherCommand> timers;
   private final FetcherPartitions partitions;
   private final Stalls.Wait responding;
-  private final Stalls.Wait writing;
   private FetcherConnection connection;
   private boolean requestPending;
   private boolean backingOff;
@@ -94,7 +86,6 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       ActorContext<FetcherCommand> context,
       TimerScheduler<FetcherCommand> timers,
       int leader,
-      Uuid directory,
       ReplicaFetchers.Setup setup) {
     super(context);
     // Otherwise the first timer names the logger after a class of Akka, whose INFO lines are off.
@@ -103,16 +94,14 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     this.setup = setup;
     this.timers = timers;
     this.responding = setup.stalls().forPeer(leader);
-    this.writing = setup.stalls().forDirectory(directory);
     this.maxWaitMs = setup.settings().maxWaitMs();
     this.partitions = new FetcherPartitions(setup.settings().backoffMs());
   }
 
-  static Behavior<FetcherCommand> create(int leader, Uuid directory, ReplicaFetchers.Setup setup) {
+  static Behavior<FetcherCommand> create(int leader, ReplicaFetchers.Setup setup) {
     return Behaviors.setup(
         context ->
-            Behaviors.withTimers(
-                timers -> new ReplicaFetcher(context, timers, leader, directory, setup)));
+            Behaviors.withTimers(timers -> new ReplicaFetcher(context, timers, leader, setup)));
   }
 
   @Override
@@ -145,7 +134,6 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   private Behavior<FetcherCommand> onUnfollow(Unfollow unfollow) {
     partitions.remove(unfollow.id());
     if (partitions.isEmpty()) {
-      responding.end();
       disconnect();
     }
     fetchSoon();
@@ -179,7 +167,6 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       }
       case RECONNECT_EARLY -> {
         if (requestPending && partitions.isAnyChanged()) {
-          responding.end();
           disconnect();
           fetchNow();
         }
@@ -197,11 +184,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   }
 
   private void fetchNow() {
-    if (partitions.isAnyProcessing()) {
-      return;
-    }
-    writing.end();
-    if (requestPending || backingOff) {
+    if (partitions.isAnyProcessing() || requestPending || backingOff) {
       return;
     }
     long nowNanos = System.nanoTime();
@@ -239,10 +222,18 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
       TierFields.skipCopied(request, setup.skipsCopied());
     }
     requestPending = true;
-    responding.begin(request.maxWaitMs() + setup.burstMs());
+    responding.begin(request.maxWaitMs());
     FetcherConnection by = connection;
     getContext()
-        .pipeToSelf(by.fetch(request), (response, failure) -> new Responded(by, response, failure));
+        .pipeToSelf(
+            by.fetch(request, responding::progress).thenApply(this::onArrived),
+            (response, failure) -> new Responded(by, response, failure));
+  }
+
+  /** Runs on the connection's thread, because a wait in this actor's mailbox is no stall. */
+  private FetcherConnection.Response onArrived(FetcherConnection.Response response) {
+    responding.end();
+    return response;
   }
 
   private Behavior<FetcherCommand> onResponded(Responded responded) {
@@ -268,8 +259,6 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
           error == Errors.FETCH_SESSION_ID_NOT_FOUND || error == Errors.INVALID_FETCH_SESSION_EPOCH;
       if (!sessionLost || !partitions.sessionLost()) {
         failed("it returned " + error);
-      } else {
-        responding.end();
       }
       return;
     }
@@ -279,34 +268,12 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             ? Math.min(2 * maxWaitMs, setup.idleWaitMs())
             : setup.settings().maxWaitMs();
     partitions.responded(response);
-    long expectedMs = expectedMs(response);
-    responding.end(expectedMs);
-    writing.begin(expectedMs + setup.burstMs());
     for (FetchableTopicResponse topic : response.responses()) {
       for (PartitionData data : topic.partitions()) {
         onPartition(
             new TopicIdPartition(topic.topicId(), data.partitionIndex()), data, reply.memory());
       }
     }
-  }
-
-  /** Each partition may take a millisecond, too. */
-  private long expectedMs(FetchResponseData response) {
-    long ms = 0;
-    for (FetchableTopicResponse topic : response.responses()) {
-      for (PartitionData data : topic.partitions()) {
-        ms += 1 + transferMs(topic.topicId(), data);
-      }
-    }
-    return ms;
-  }
-
-  private long transferMs(Uuid topic, PartitionData data) {
-    int bytes = data.records() == null ? 0 : data.records().sizeInBytes();
-    FetcherPartition partition =
-        partitions.awaiting(new TopicIdPartition(topic, data.partitionIndex()));
-    boolean isBehind = partition != null && partition.position().offset() < data.highWatermark();
-    return bytes / (isBehind ? CATCH_UP_BYTES_PER_MS_MIN : BYTES_PER_MS_MIN);
   }
 
   private void onPartition(TopicIdPartition id, PartitionData data, ResponseMemory memory) {
@@ -407,6 +374,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
   }
 
   private void disconnect() {
+    responding.end(); // a connection that is refused or rejected at once is no stall
     requestPending = false;
     partitions.disconnected();
     if (connection != null) {
@@ -417,7 +385,6 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
 
   private Behavior<FetcherCommand> onPostStop() {
     responding.close();
-    writing.close();
     disconnect();
     return this;
   }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import milena.broker.controller.Stalls;
 import milena.broker.partition.FetcherCommand;
@@ -43,14 +42,11 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
   /** Each fetcher takes one of its leader's fetch session slots. */
   private static final int FETCHERS_PER_LEADER_MAX = 4;
 
-  private static final int REPLICAS_PER_MS = 4;
-
   /**
    * The fetchers' dependencies.
    *
    * @param brokerEpoch this broker's epoch; -1 while it has none
    * @param listener the name of the inter-broker listener
-   * @param replicas counts those of this node
    * @param hasStore false if this node couldn't read tiered records, so that it must keep its own
    * @param skipsCopied whether an empty follower starts after the uploaded segments
    */
@@ -63,19 +59,10 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
       Fetching settings,
       int cores,
       int directories,
-      IntSupplier replicas,
       Stalls stalls,
       ReplicationThrottles throttles,
       boolean hasStore,
       BooleanSupplier skipsCopied) {
-
-    /**
-     * How long a healthy broker of this size may be busy before a fetch has its turn. A failover,
-     * or one large request, gives every replica work at once.
-     */
-    long burstMs() {
-      return replicas.getAsInt() / REPLICAS_PER_MS;
-    }
 
     /** For each leader. */
     int fetchersPerDirectory() {
@@ -169,8 +156,7 @@ public final class ReplicaFetchers extends AbstractBehavior<FetcherCommand> {
     ActorRef<FetcherCommand> fetcher =
         getContext()
             .spawnAnonymous(
-                ReplicaFetcher.create(id.leader(), id.directory(), setup),
-                DispatcherSelector.sameAsParent());
+                ReplicaFetcher.create(id.leader(), setup), DispatcherSelector.sameAsParent());
     getContext().watch(fetcher);
     return fetcher;
   }

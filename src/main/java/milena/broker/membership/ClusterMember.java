@@ -21,13 +21,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import milena.broker.controller.Controller;
 import milena.broker.controller.Controller.NodeAnnounced;
 import milena.common.Backoff;
 import milena.common.Outcome;
-import milena.common.Problem;
-import milena.common.Problems;
 import milena.common.config.QuorumConfig.Address;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
@@ -87,8 +84,6 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
 
   private static final Backoff RETRY_MS = new Backoff(100, 4_000);
 
-  private static final String WAITING = "join";
-
   private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(10);
 
   /** Starts the name of a child that shows this run's uid to others. */
@@ -121,7 +116,6 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
       int nodeId,
       ActorRef<Controller.Command> controller,
       GossipHub hub,
-      Problems problems,
       Listener listener,
       KnownHistory history) {}
 
@@ -196,12 +190,11 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private Behavior<Command> onResponded(Responded responded) throws IOException {
     Outcome outcome = responded.response().outcome();
     unanswered = 0;
-    List<Integer> awaited = responded.response().awaited();
     announceIntervalMs =
         Math.max(
             ANNOUNCE_INTERVAL_MIN_MS, responded.response().sessionMs() / ANNOUNCEMENTS_PER_SESSION);
     if (outcome.ok()
-        && awaited == null
+        && responded.response().metadataVersion() == 0
         && !self.joined()
         && membership.isPresent(self.id(), self.uid())) {
       // This controller has not been upgraded, so the cluster was not stopped for the upgrade.
@@ -220,19 +213,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
       announcePauseMs = Math.min(RETRY_MS.next(announcePauseMs), UNACCEPTED_INTERVAL_MS);
       timers.startSingleTimer(Due.ANNOUNCE, Duration.ofMillis(announcePauseMs));
     }
-    if (!self.joined() && awaited != null && !awaited.isEmpty()) {
-      reportWait(awaited);
-    }
     return this;
-  }
-
-  private void reportWait(List<Integer> awaited) {
-    String text =
-        "Node %d waits to join, because these nodes are silent: %s. The controller removes them"
-            + " after broker.session.timeout.ms.";
-    String ids = awaited.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    setup.problems.update(
-        WAITING, new Problem(Problem.Kind.STARTING, self.id(), text.formatted(self.id(), ids)));
   }
 
   private Behavior<Command> onChanged() {
@@ -341,7 +322,6 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private Behavior<Command> onUp() {
     self = self.asJoined();
     timers.cancel(Due.JOIN);
-    setup.problems.end(WAITING, null);
     announce();
     setup.listener.onUp();
     return this;

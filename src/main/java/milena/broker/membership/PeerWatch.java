@@ -141,7 +141,9 @@ public final class PeerWatch extends AbstractActor {
       Tcp.get(getContext().getSystem())
           .manager()
           .tell(
-              TcpMessage.connect(new InetSocketAddress(address.host(), address.port())), getSelf());
+              TcpMessage.connect(
+                  InetSocketAddress.createUnresolved(address.host(), address.port())),
+              getSelf());
     }
 
     @Override

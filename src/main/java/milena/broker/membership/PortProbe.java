@@ -3,30 +3,27 @@ package milena.broker.membership;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.NoRouteToHostException;
 import java.nio.channels.SocketChannel;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import milena.broker.controller.NodeProbe;
 import org.apache.kafka.common.utils.Utils;
 
 /**
  * Connects to a node's port, which works even if the process is busy or paused. It asks the kernel
- * for the result at growing intervals, so a silent machine holds no thread, and a late thread here
- * can't make a machine look silent.
+ * for the result at growing intervals, so a silent machine holds no thread.
  *
  * @param blocking resolves host names
  */
-public record PortProbe(Executor blocking) implements NodeProbe {
+public record PortProbe(Executor blocking) {
   private static final long TIMEOUT_MS = 500;
   private static final long INTERVAL_MAX_MS = 50;
 
-  @Override
-  public CompletionStage<Finding> probe(String host, int port) {
-    CompletableFuture<Finding> finding = new CompletableFuture<>();
+  /** False also if the machine doesn't respond. */
+  public CompletionStage<Boolean> isRefused(String host, int port) {
+    CompletableFuture<Boolean> finding = new CompletableFuture<>();
     blocking.execute(
         () -> {
           try {
@@ -36,34 +33,29 @@ public record PortProbe(Executor blocking) implements NodeProbe {
             channel.connect(new InetSocketAddress(host, port));
             poll(channel, 0, finding);
           } catch (IOException | UnresolvedAddressException e) {
-            finding.complete(findingOf(e));
+            finding.complete(isRefusal(e));
           }
         });
     return finding;
   }
 
   private static void poll(
-      SocketChannel channel, long waitedMs, CompletableFuture<Finding> finding) {
+      SocketChannel channel, long waitedMs, CompletableFuture<Boolean> finding) {
     try {
-      if (channel.finishConnect()) {
-        finding.complete(Finding.UNDECIDED);
-      } else if (waitedMs >= TIMEOUT_MS) {
-        finding.complete(Finding.UNREACHABLE);
+      if (channel.finishConnect() || waitedMs >= TIMEOUT_MS) {
+        finding.complete(false);
       } else {
         long pauseMs = Math.min(waitedMs + 1, INTERVAL_MAX_MS);
         CompletableFuture.delayedExecutor(pauseMs, TimeUnit.MILLISECONDS, Runnable::run)
             .execute(() -> poll(channel, waitedMs + pauseMs, finding));
       }
     } catch (IOException e) {
-      finding.complete(findingOf(e));
+      finding.complete(isRefusal(e));
     }
   }
 
-  private static Finding findingOf(Exception failure) {
-    if (failure instanceof NoRouteToHostException) {
-      return Finding.UNREACHABLE;
-    }
+  private static boolean isRefusal(Exception failure) {
     // The JDK's only other cause for this type is the kernel's timeout, which is far beyond ours.
-    return failure instanceof ConnectException ? Finding.DEAD : Finding.UNDECIDED;
+    return failure instanceof ConnectException;
   }
 }

@@ -53,7 +53,8 @@ final class FollowersInImage implements FollowerBrokers {
             broker,
             inSync,
             leader.log.get().config().minInSyncReplicas(),
-            Degradation.ofReplicas(cluster, leader.image));
+            Degradation.ofReplicas(cluster, leader.image),
+            cluster::rackOf);
   }
 
   /** A reassignment ends only when all its replicas are in sync, so these may join briefly. */

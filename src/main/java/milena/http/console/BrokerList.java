@@ -40,7 +40,7 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
 
   /**
    * @param state up, stopping or down
-   * @param degradation degraded or demoted; null if neither
+   * @param degradation degraded, demoted or probation; null if it is healthy
    * @param disks null if the broker doesn't respond or the user may not see them
    */
   record Row(
@@ -91,7 +91,9 @@ record BrokerList(Integer controller, List<Voter> voters, List<Row> brokers) {
 
   private static String degradation(ClusterImage image, BrokerImage broker) {
     Degradation worst = Degradation.worstOf(image, broker.id());
-    return worst.isInForce() ? worst.stage().name().toLowerCase(Locale.ROOT) : null;
+    return worst.stage() != Degradation.Stage.HEALTHY
+        ? worst.stage().name().toLowerCase(Locale.ROOT)
+        : null;
   }
 
   private static void count(PartitionImage partition, Map<Integer, int[]> counts) {

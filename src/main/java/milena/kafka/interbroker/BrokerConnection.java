@@ -61,6 +61,7 @@ final class BrokerConnection implements FetcherConnection {
   private final AtomicInteger load = new AtomicInteger();
 
   private volatile boolean isClosed;
+  private volatile Runnable progress = () -> {};
 
   /** Null if the broker needs no authentication. */
   private final ConnectionLogin login;
@@ -112,7 +113,8 @@ final class BrokerConnection implements FetcherConnection {
   }
 
   @Override
-  public CompletionStage<Response> fetch(FetchRequestData request) {
+  public CompletionStage<Response> fetch(FetchRequestData request, Runnable onBytes) {
+    progress = onBytes;
     return send(
         new Call<>(
             request,
@@ -325,6 +327,7 @@ final class BrokerConnection implements FetcherConnection {
     public void channelRead(ChannelHandlerContext context, Object received) throws IOException {
       ByteBuf bytes = (ByteBuf) received;
       try {
+        progress.run();
         if (!encrypted) {
           onBytes();
         }

@@ -69,11 +69,6 @@ public final class BrokerSessions {
     return silent(image, sessionMs + graceMs, nowMs).toList();
   }
 
-  /** An unreachable node's broker, if it has been silent for a third of its session. */
-  public List<BrokerImage> unreachable(ClusterImage image, int broker, long nowMs) {
-    return silent(image, sessionMs / 3, nowMs).filter(each -> each.id() == broker).toList();
-  }
-
   private Stream<BrokerImage> silent(ClusterImage image, long forMs, long nowMs) {
     return image.brokers().values().stream()
         .filter(broker -> !broker.fenced() && nowMs - lastHeardMs(broker) >= forMs);

@@ -4,13 +4,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import milena.common.Outcome;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
-import milena.metadata.Complaints;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
@@ -26,36 +23,42 @@ import org.apache.kafka.common.protocol.Errors;
  * evidence are kept in memory, so a new controller starts them again.
  */
 public final class DegradationDecisions {
-  private static final int DEGRADED_UNITS = 3;
-  private static final int DEGRADED_UNITS_MAX = 200;
-  private static final int PROBATION_UNITS = 100;
+  /** The time without evidence after which a first degradation ends. */
+  public static final long RECOVERY_MS = 9_000;
+
+  /** A degradation counts as a relapse for this long after the last probation began. */
+  private static final long RELAPSE_MS = 600_000;
+
   private static final int STORED_PEERS_MAX = 3;
 
   private final ElectionRules rules;
-  private final long unitMs;
+  private final long recoveryMs;
 
-  /** When each subject last had evidence against it, or entered its stage. */
+  /** When each subject last had evidence against it. */
   private final Map<Subject, Long> quietSinceMs = new HashMap<>();
 
-  /**
-   * @param unitMs see {@link Complaints#unitMs}
-   */
-  public DegradationDecisions(ElectionRules rules, long unitMs) {
+  private final Map<Subject, Degradation> probations = new HashMap<>();
+
+  public DegradationDecisions(ElectionRules rules, long recoveryMs) {
     this.rules = rules;
-    this.unitMs = unitMs;
+    this.recoveryMs = recoveryMs;
   }
 
-  /** Acts on the present findings. */
+  /** Acts on the present findings. A full disk is certain, however many brokers stall. */
   public List<MetadataEvent> decide(
-      ClusterImage image, List<Finding> findings, long nowMs, long wallMs) {
+      ClusterImage image, Diagnosis.Result found, long nowMs, long wallMs) {
     Map<Subject, Degradation> present = all(image);
     quietSinceMs.keySet().retainAll(present.keySet());
+    probations.values().removeIf(each -> wallMs - each.sinceMs() >= RELAPSE_MS);
     MetadataDelta delta = new MetadataDelta(image);
-    findings.forEach(each -> quietSinceMs.put(each.subject(), nowMs));
-    present.forEach((subject, each) -> recover(delta, subject, each, nowMs));
-    findings.stream()
-        .filter(Finding::isConfirmed)
-        .forEach(each -> degrade(delta, each, findings, wallMs));
+    found.findings().forEach(each -> quietSinceMs.put(each.subject(), nowMs));
+    present.forEach((subject, each) -> recover(delta, subject, each, nowMs, wallMs));
+    for (Finding each : found.findings()) {
+      if (each.isConfirmed() && (!found.isWidespread() || each.cause() == Cause.DISK_FULL)) {
+        clearOtherEnds(delta, each, found.findings());
+        degrade(delta, each, wallMs);
+      }
+    }
     return delta.events();
   }
 
@@ -70,6 +73,7 @@ public final class DegradationDecisions {
       return Proposal.reply(
           Outcome.of(Errors.BROKER_ID_NOT_REGISTERED, "There is no broker " + broker + "."));
     } else if (!isDemoted) {
+      probations.keySet().removeIf(subject -> subject.broker() == broker);
       return new Proposal<>(
           end(image, (subject, each) -> subject.broker() == broker), Outcome.SUCCESS);
     } else if (image.brokers().values().stream()
@@ -113,68 +117,66 @@ public final class DegradationDecisions {
     return delta.events();
   }
 
-  private void recover(MetadataDelta delta, Subject subject, Degradation now, long nowMs) {
-    long quietUnits = (nowMs - quietSinceMs.computeIfAbsent(subject, any -> nowMs)) / unitMs;
-    double backoffUnits =
-        Math.min(DEGRADED_UNITS * Math.pow(2, now.relapses()), DEGRADED_UNITS_MAX);
-    if (now.stage() == Stage.DEGRADED && quietUnits >= backoffUnits) {
-      quietSinceMs.put(subject, nowMs);
-      put(delta, subject, now.onProbation());
-    } else if (now.stage() == Stage.PROBATION && quietUnits >= PROBATION_UNITS) {
-      put(delta, subject, Degradation.NONE);
+  private void recover(
+      MetadataDelta delta, Subject subject, Degradation now, long nowMs, long wallMs) {
+    long quietMs = nowMs - quietSinceMs.computeIfAbsent(subject, any -> nowMs);
+    if (now.stage() == Stage.DEGRADED && quietMs >= recoveryMs * now.backoff()) {
+      put(delta, subject, now.onProbation(wallMs));
+    } else if (now.stage() == Stage.PROBATION) {
+      probations.put(subject, now);
+      if (Math.abs(wallMs - now.sinceMs()) >= now.probationMs()) {
+        put(delta, subject, Degradation.NONE);
+      }
     }
   }
 
-  private void degrade(MetadataDelta delta, Finding finding, List<Finding> all, long wallMs) {
+  /** A broker that was the wrong end of a link needs no probation. */
+  private void clearOtherEnds(MetadataDelta delta, Finding culprit, List<Finding> findings) {
+    for (int peer : culprit.peers()) {
+      Subject subject = new Subject(peer, Degradation.WHOLE_BROKER);
+      if (of(delta.image(), subject).peers().equals(List.of(culprit.subject().broker()))
+          && findings.stream().noneMatch(each -> each.subject().equals(subject))) {
+        put(delta, subject, Degradation.NONE);
+      }
+    }
+  }
+
+  private void degrade(MetadataDelta delta, Finding finding, long wallMs) {
     Subject subject = finding.subject();
-    Degradation before =
-        Degradation.of(delta.image(), subject.broker())
-            .getOrDefault(subject.directory(), Degradation.NONE);
+    Degradation before = of(delta.image(), subject);
     List<Integer> peers = finding.peers().stream().limit(STORED_PEERS_MAX).toList();
-    if (!before.isInForce() && makeRoom(delta, subject.broker(), all)) {
-      int relapses = before.stage() == Stage.PROBATION ? before.relapses() + 1 : 0;
-      put(
-          delta,
-          subject,
-          new Degradation(Stage.DEGRADED, finding.cause(), wallMs, relapses, peers));
-    } else if (before.isInForce() && before.peers().isEmpty() && !peers.isEmpty()) {
-      // Only the stored peers keep testing their links once it leads nothing.
+    if (before.isInForce() && before.cause() != finding.cause()) {
       put(
           delta,
           subject,
           new Degradation(
               Stage.DEGRADED, finding.cause(), before.sinceMs(), before.relapses(), peers));
+    } else if (!before.isInForce() && hasRoomFor(delta.image(), subject.broker())) {
+      int relapses = probations.containsKey(subject) ? probations.get(subject).relapses() + 1 : 0;
+      put(
+          delta,
+          subject,
+          new Degradation(Stage.DEGRADED, finding.cause(), wallMs, relapses, peers));
     }
   }
 
-  /**
-   * Returns whether this broker may be degraded, too. If not, one without present evidence against
-   * it makes way: it has recovered, or was the wrong end of a bad link. Each does so only once, so
-   * two brokers that fail in turn don't move leadership back and forth.
-   */
-  private boolean makeRoom(MetadataDelta delta, int broker, List<Finding> findings) {
-    Map<Subject, Degradation> degraded = all(delta.image());
-    degraded.values().removeIf(each -> each.stage() != Stage.DEGRADED);
-    Set<Integer> brokers = new TreeSet<>(Set.of(broker));
-    degraded.keySet().forEach(each -> brokers.add(each.broker()));
-    if (isMinority(delta.image(), brokers.size())) {
-      return true;
-    }
-    Set<Integer> cleared = new TreeSet<>(brokers);
-    findings.forEach(each -> cleared.remove(each.subject().broker()));
-    degraded.forEach(
-        (subject, each) -> cleared.removeIf(id -> id == subject.broker() && each.relapses() > 0));
-    if (cleared.isEmpty() || !isMinority(delta.image(), brokers.size() - 1)) {
-      return false;
-    }
-    int released = cleared.iterator().next();
-    degraded.keySet().removeIf(each -> each.broker() != released);
-    degraded.forEach((subject, each) -> put(delta, subject, each.onProbation()));
-    return true;
+  public static Degradation of(ClusterImage image, Subject subject) {
+    return Degradation.of(image, subject.broker())
+        .getOrDefault(subject.directory(), Degradation.NONE);
+  }
+
+  /** A broker that doesn't run takes no place among the degraded ones. */
+  private static boolean hasRoomFor(ClusterImage image, int broker) {
+    long others =
+        image.brokers().values().stream()
+            .filter(each -> each.id() != broker && each.active())
+            .filter(each -> Degradation.worstOf(image, each.id()).stage() == Stage.DEGRADED)
+            .count();
+    return isMinority(image, others + 1);
   }
 
   /** Whether so many brokers are fewer than half, and leave a running one. */
-  static boolean isMinority(ClusterImage image, int brokers) {
+  static boolean isMinority(ClusterImage image, long brokers) {
     return 2 * brokers < image.brokers().size()
         && brokers < image.brokers().values().stream().filter(BrokerImage::active).count();
   }

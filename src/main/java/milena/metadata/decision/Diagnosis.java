@@ -6,32 +6,28 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import milena.common.StallTimer;
+import java.util.TreeSet;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.PartitionImage;
+import milena.metadata.TopicImage;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Keeps the evidence from the brokers' heartbeats in memory, and finds whom it points to. A {@link
- * Suspect} is confirmed when its stalls take a {@linkplain Complaints#unitMs unit} within two. A
- * single stall that is over never suffices, and nobody is confirmed while half of the brokers are
- * suspects. All times are monotonic.
+ * Finds the brokers that stall writes, from the last heartbeats of the active ones. Stalls count
+ * within the last two {@linkplain Complaints#unitMs units}. Half a unit of them makes a broker a
+ * suspect, and a whole unit confirms that. Each suspect explains the stalls on its links, so the
+ * causes are tried in the order in which one produces the next: pauses, disks, links, metadata.
  */
 public final class Diagnosis {
-  /** A broker that returns from its second fencing within this time is a suspect. */
-  private static final int REFENCING_UNITS = 20;
-
   /**
    * @param directory or {@link Degradation#WHOLE_BROKER}
    */
@@ -44,175 +40,182 @@ public final class Diagnosis {
   public record Finding(Subject subject, Cause cause, List<Integer> peers, boolean isConfirmed) {}
 
   /**
-   * @param isWidespread whether too many brokers stall for any to be confirmed
+   * @param isWidespread whether so many brokers stall that none of them is to blame
    */
   public record Result(List<Finding> findings, boolean isWidespread) {}
 
-  /** The evidence from one incarnation of a broker. */
-  private static final class Report {
-    final long epoch;
-    final StallTimer metadata = new StallTimer();
-    List<Uuid> fullDirectories = List.of();
-    List<Symptom> symptoms = List.of();
-    boolean wasActive;
-    long refencingUntilMs = Long.MIN_VALUE;
-    long refencedMs = Long.MIN_VALUE;
-
-    Report(long epoch) {
-      this.epoch = epoch;
+  private record Link(int follower, int leader) {
+    boolean has(int broker) {
+      return follower == broker || leader == broker;
     }
   }
 
   private final int controller;
   private final long unitMs;
-  private final Map<Integer, Report> reports = new TreeMap<>();
-  private Map<Integer, Long> suspectedSinceMs = Map.of();
+  private final Map<Integer, BrokerReport> reports = new TreeMap<>();
 
   public Diagnosis(int controller, long unitMs) {
     this.controller = controller;
     this.unitMs = unitMs;
   }
 
-  /** The cause of a broker's repeated stalls, if those of its disks and timers would confirm it. */
-  public static Optional<Cause> ofOwnStalls(
-      int broker, List<Complaints.Stall> stalls, long unitMs) {
-    List<Symptom> symptoms =
-        stalls.stream()
-            .filter(each -> each.isProbe() || each.cause() == Cause.PAUSES)
-            .map(each -> Symptom.of(broker, each, false, 0))
-            .toList();
-    return Suspect.among(symptoms, pastMaxMs(unitMs), (a, b) -> 0, List::isEmpty).stream()
-        .filter(each -> each.stalledMs() >= unitMs)
-        .map(Suspect::cause)
-        .findFirst();
-  }
-
-  /** The most that counts of one stall that is over. */
-  private static long pastMaxMs(long unitMs) {
-    return 2 * unitMs / 3;
-  }
-
   /** Records a heartbeat of a registered broker, before the controller acts on it. */
   public void heard(
       ClusterImage image, int id, long appliedSequence, Complaints complaints, long nowMs) {
     BrokerImage broker = image.brokers().get(id);
-    Report report =
-        reports.compute(
+    reports
+        .compute(
             id,
             (same, old) ->
-                old != null && old.epoch == broker.epoch() ? old : new Report(broker.epoch()));
-    if (report.wasActive && broker.fenced()) {
-      report.refencedMs = nowMs < report.refencingUntilMs ? nowMs : Long.MIN_VALUE;
-      report.refencingUntilMs = nowMs + REFENCING_UNITS * unitMs;
-    }
-    report.wasActive = broker.active();
-    report.fullDirectories = complaints.fullDirectories();
-    List<Symptom> symptoms = new ArrayList<>();
-    complaints
-        .stalls()
-        .forEach(each -> symptoms.add(Symptom.of(id, each, each.lastsFor(0), nowMs)));
-    long lostMs =
-        report.refencedMs > nowMs - unitMs
-            ? unitMs
-            : report.metadata.stalledMs(appliedSequence, image.lastSequence(), nowMs);
-    if (lostMs > 0) {
-      symptoms.add(
-          new Symptom(id, Cause.CONTROLLER, controller, WHOLE_BROKER, nowMs - lostMs, nowMs, true));
-    }
-    report.symptoms = symptoms;
+                old != null && old.epoch == broker.epoch()
+                    ? old
+                    : new BrokerReport(broker.epoch(), unitMs))
+        .onHeartbeat(broker, appliedSequence, image.lastSequence(), complaints, nowMs);
   }
 
   public Result diagnose(ClusterImage image, long nowMs) {
     reports.entrySet().removeIf(each -> !image.hasBroker(each.getKey(), each.getValue().epoch));
-    List<Finding> findings = new ArrayList<>();
-    reports.forEach(
-        (broker, report) -> {
-          for (Uuid directory : report.fullDirectories) {
-            findings.add(
-                new Finding(new Subject(broker, directory), Cause.DISK_FULL, List.of(), true));
-          }
-        });
-    // A broker that is fenced, starts or stops may explain stalls, but needs no degradation.
-    Predicate<Suspect> isRelevant =
-        each -> isActive(image, each.node()) || Degradation.affects(image, each.node());
-    Predicate<List<Suspect>> areFew =
-        found ->
-            DegradationDecisions.isMinority(image, (int) found.stream().filter(isRelevant).count());
-    List<Suspect> all = Suspect.among(symptoms(nowMs), pastMaxMs(unitMs), tieBreak(image), areFew);
-    List<Suspect> suspects = all.stream().filter(isRelevant).toList();
-    boolean mayConfirm = areFew.test(all);
-    Map<Integer, Long> since = new HashMap<>();
-    for (Suspect each : suspects) {
-      if (each.stalledMs() >= unitMs / 2) {
-        long sinceMs = suspectedSinceMs.getOrDefault(each.node(), nowMs);
-        since.put(each.node(), sinceMs);
-        // The wait lets the other brokers' heartbeats arrive.
-        boolean isProven = each.stalledMs() >= unitMs && nowMs - sinceMs >= unitMs / 3;
-        findings.addAll(findings(each, peers(each), isProven && mayConfirm));
+    return new Round(image, nowMs).run();
+  }
+
+  private final class Round {
+    private final ClusterImage image;
+    private final long nowMs;
+    private final long windowMs;
+    private final Map<Integer, BrokerReport> active = new TreeMap<>(reports);
+    private final Set<Integer> suspects = new HashSet<>();
+    private final List<Finding> findings = new ArrayList<>();
+
+    Round(ClusterImage image, long nowMs) {
+      this.image = image;
+      this.nowMs = nowMs;
+      this.windowMs = nowMs - 2 * unitMs;
+      active.keySet().removeIf(id -> !image.brokers().get(id).active());
+    }
+
+    Result run() {
+      active.forEach(this::checkOwnStalls);
+      checkLinks();
+      if (!suspects.contains(controller)) {
+        active.forEach(this::checkMetadata);
+      }
+      boolean isWidespread = !DegradationDecisions.isMinority(image, suspects.size());
+      return new Result(findings, isWidespread);
+    }
+
+    private void checkOwnStalls(int id, BrokerReport report) {
+      for (Uuid full : report.complaints.fullDirectories()) {
+        findings.add(new Finding(new Subject(id, full), Cause.DISK_FULL, List.of(), true));
+      }
+      long pausedMs = report.stalledMs(each -> each.cause() == Cause.PAUSES, windowMs);
+      if (!suspect(new Subject(id, WHOLE_BROKER), Cause.PAUSES, List.of(), pausedMs)) {
+        for (Uuid directory : image.brokers().get(id).directories()) {
+          long slowMs = report.stalledMs(each -> each.directory().equals(directory), windowMs);
+          suspect(new Subject(id, directory), Cause.DISK_SLOW, List.of(), slowMs);
+        }
       }
     }
-    suspectedSinceMs = since;
-    return new Result(
-        findings, !mayConfirm && suspects.stream().anyMatch(each -> each.stalledMs() >= unitMs));
-  }
 
-  /**
-   * The blame stays on a broker that is out of the write path already, also as a follower that is
-   * new or far behind. Otherwise the leader gets it, because moving leadership helps even where the
-   * ISR can't shrink.
-   */
-  private Comparator<Suspect> tieBreak(ClusterImage image) {
-    Map<Integer, Set<Integer>> leadersOf = new HashMap<>();
-    Predicate<Suspect> isOutOfSync =
-        each ->
-            each.cause() == Cause.NETWORK
-                && each.accusers() == 0
-                && Collections.disjoint(
-                    each.counterparts(),
-                    leadersOf.computeIfAbsent(each.node(), id -> leadersThatNeed(image, id)));
-    return Comparator.comparing(
-            (Suspect each) ->
-                image.brokers().containsKey(each.node()) && !isActive(image, each.node()))
-        .thenComparing(each -> Degradation.affects(image, each.node()))
-        .thenComparing(isOutOfSync::test)
-        .thenComparing(Suspect::accusers)
-        .thenComparing(each -> each.node() != controller);
-  }
+    private void checkMetadata(int id, BrokerReport report) {
+      if (!suspects.contains(id)) {
+        long lostMs = report.isRefenced(nowMs) ? unitMs : report.stuckMs;
+        suspect(new Subject(id, WHOLE_BROKER), Cause.CONTROLLER, List.of(), lostMs);
+      }
+    }
 
-  private static Set<Integer> leadersThatNeed(ClusterImage image, int follower) {
-    return image.topics().values().stream()
-        .flatMap(topic -> topic.partitions().stream())
-        .filter(each -> each.isr().contains(follower) || each.elr().contains(follower))
-        .map(PartitionImage::leader)
-        .collect(Collectors.toSet());
-  }
+    private boolean suspect(Subject subject, Cause cause, List<Integer> peers, long stalledMs) {
+      if (stalledMs < unitMs / 2) {
+        return false;
+      }
+      boolean isConfirmed = stalledMs >= unitMs || active.get(subject.broker()).isRefenced(nowMs);
+      findings.add(new Finding(subject, cause, peers, isConfirmed));
+      suspects.add(subject.broker());
+      return true;
+    }
 
-  private static boolean isActive(ClusterImage image, int node) {
-    return image.brokers().containsKey(node) && image.brokers().get(node).active();
-  }
+    /**
+     * Blames the broker with the most stalled links, and repeats for the rest. A leader that serves
+     * another follower on time is cleared. Otherwise either end may be at fault, so nobody is
+     * blamed for a follower outside the ISR. Of two equal ends, the leader is blamed, because
+     * moving leadership helps even where the ISR can't shrink.
+     */
+    private void checkLinks() {
+      Map<Link, Long> stalled = stalledLinks();
+      Set<Link> inSync = stalled.isEmpty() ? Set.of() : inSyncLinks();
+      Set<Integer> cleared = new HashSet<>();
+      stalled.keySet().forEach(link -> cleared.add(link.leader));
+      cleared.removeIf(id -> active.values().stream().noneMatch(each -> each.vouchesFor(id)));
+      while (true) {
+        Map<Integer, Set<Integer>> peers = new HashMap<>();
+        Set<Integer> accused = new HashSet<>();
+        Set<Integer> candidates = new TreeSet<>();
+        for (Link link : stalled.keySet()) {
+          peers.computeIfAbsent(link.follower, any -> new TreeSet<>()).add(link.leader);
+          peers.computeIfAbsent(link.leader, any -> new TreeSet<>()).add(link.follower);
+          if (cleared.contains(link.leader)) {
+            candidates.add(link.follower);
+          } else if (inSync.contains(link)) {
+            candidates.add(link.follower);
+            accused.add(link.leader);
+          }
+        }
+        candidates.addAll(accused);
+        peers.keySet().stream().filter(this::isDegraded).forEach(candidates::add);
+        if (candidates.isEmpty()) {
+          return;
+        }
+        int culprit =
+            Collections.max(
+                candidates,
+                Comparator.comparing((Integer id) -> peers.get(id).size())
+                    .thenComparing(this::isDegraded)
+                    .thenComparing(accused::contains)
+                    .thenComparing(id -> id != controller));
+        long worstMs = 0;
+        for (Link link : List.copyOf(stalled.keySet())) {
+          worstMs = link.has(culprit) ? Math.max(worstMs, stalled.remove(link)) : worstMs;
+        }
+        Subject subject = new Subject(culprit, WHOLE_BROKER);
+        suspect(subject, Cause.NETWORK, List.copyOf(peers.get(culprit)), worstMs);
+      }
+    }
 
-  private List<Symptom> symptoms(long nowMs) {
-    long windowMs = nowMs - 2 * unitMs;
-    return reports.values().stream()
-        .flatMap(report -> report.symptoms.stream())
-        .filter(each -> each.toMs() > windowMs)
-        .map(each -> each.since(windowMs))
-        .toList();
-  }
+    private boolean isDegraded(int broker) {
+      return Degradation.worstOf(image, broker).stage() == Degradation.Stage.DEGRADED;
+    }
 
-  private static List<Integer> peers(Suspect suspect) {
-    return suspect.counterparts().stream()
-        .filter(id -> suspect.cause() == Cause.NETWORK && id != suspect.node())
-        .toList();
-  }
+    private Map<Link, Long> stalledLinks() {
+      Map<Link, Long> stalled = new HashMap<>();
+      active.forEach(
+          (follower, report) -> {
+            for (Complaints.Stall stall : report.complaints.stalls()) {
+              if (active.containsKey(stall.peer())) {
+                stalled.computeIfAbsent(new Link(follower, stall.peer()), this::stalledMs);
+              }
+            }
+          });
+      stalled.keySet().removeIf(link -> suspects.stream().anyMatch(link::has));
+      stalled.values().removeIf(ms -> ms < unitMs / 2);
+      return stalled;
+    }
 
-  private static List<Finding> findings(Suspect suspect, List<Integer> peers, boolean isConfirmed) {
-    return (suspect.cause() == Cause.DISK_SLOW ? suspect.directories() : List.of(WHOLE_BROKER))
-        .stream()
-            .map(
-                each ->
-                    new Finding(
-                        new Subject(suspect.node(), each), suspect.cause(), peers, isConfirmed))
-            .toList();
+    /** A leader can report a pause only afterwards, so a silent one can't be confirmed yet. */
+    private long stalledMs(Link link) {
+      BrokerReport follower = active.get(link.follower);
+      BrokerReport leader = active.get(link.leader);
+      long sinceMs = Math.max(windowMs, Math.max(follower.inactiveUntilMs, leader.inactiveUntilMs));
+      long stalledMs = follower.stalledMs(each -> each.peer() == link.leader, sinceMs);
+      return nowMs - leader.heardMs > unitMs / 2 ? Math.min(stalledMs, unitMs / 2) : stalledMs;
+    }
+
+    private Set<Link> inSyncLinks() {
+      Set<Link> links = new HashSet<>();
+      for (TopicImage topic : image.topics().values()) {
+        for (PartitionImage partition : topic.partitions()) {
+          partition.isr().forEach(id -> links.add(new Link(id, partition.leader())));
+        }
+      }
+      return links;
+    }
   }
 }

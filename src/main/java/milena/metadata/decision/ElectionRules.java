@@ -25,7 +25,8 @@ public record ElectionRules(int minInSyncDefault, boolean uncleanDefault) {
         minInSync(image, topic),
         unclean(image, topic),
         broker -> canLead(image, partition, broker),
-        Degradation.ofReplicas(image, partition));
+        Degradation.ofReplicas(image, partition),
+        image::rackOf);
   }
 
   int minInSync(ClusterImage image, String topic) {

@@ -1,35 +1,29 @@
 package milena.metadata.decision;
 
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import milena.metadata.MemberNode;
 import milena.metadata.MembershipImage;
 
 /**
  * Tracks the nodes' sessions, in memory only, and the nodes being probed. All times are monotonic.
  *
- * <p>A node that has been silent for a while is probed. It is dead if its port refuses connections.
- * A node that can't be reached counts as dead only after a long time. That time is one session if
- * it keeps another node from joining, because Akka needs every member to acknowledge a join. A new
- * controller probes all nodes at once but waits the full time for those that it can't reach.
+ * <p>A node that has been silent for a while is probed. It is dead after a long silence, or after
+ * one session if the probe finds that it has exited. A new controller probes all nodes at once, but
+ * waits the full time for those that it can't reach.
  *
  * <p>If two machines have the same node id, the first process keeps it while it is alive: see
  * {@link #claim}.
  */
 public final class NodeSessions {
-  /** A join usually takes less, even on a busy machine. */
-  private static final long JOIN_WAIT_MS = 3_000;
-
   private static final long PROBE_INTERVAL_MS = 1_000;
 
   private final long probeAfterMs;
-  private final long awaitedForMs;
+  private final long sessionMs;
   private final long deadAfterMs;
   private final long startedMs;
   private final Map<Long, Long> heard = new HashMap<>();
@@ -37,11 +31,8 @@ public final class NodeSessions {
   private final Set<Long> probing = new HashSet<>();
   private final Map<Long, Long> probedMs = new HashMap<>();
 
-  /** When each process that has not joined was first heard. */
-  private final Map<Long, Long> joiningSinceMs = new HashMap<>();
-
-  /** A removed node restarts, and its join could remove the next slow one at once. */
-  private long nextEarlyRemovalMs;
+  /** The processes that have not been heard since a probe found that they had exited. */
+  private final Set<Long> exited = new HashSet<>();
 
   /** When each process first claimed the id of another one that may be alive. */
   private final Map<Long, Long> claims = new HashMap<>();
@@ -58,32 +49,33 @@ public final class NodeSessions {
 
   /**
    * @param probeAfterMs silence after which a node is probed
-   * @param awaitedForMs silence after which a member counts as dead if another node waits to join
+   * @param sessionMs silence after which another process may have the node's id
    * @param deadAfterMs silence after which any unreachable node counts as dead
    */
-  public NodeSessions(long probeAfterMs, long awaitedForMs, long deadAfterMs, long nowMs) {
+  public NodeSessions(long probeAfterMs, long sessionMs, long deadAfterMs, long nowMs) {
     this.probeAfterMs = probeAfterMs;
-    this.awaitedForMs = awaitedForMs;
+    this.sessionMs = sessionMs;
     this.deadAfterMs = deadAfterMs;
     this.startedMs = nowMs;
-    this.nextEarlyRemovalMs = nowMs;
   }
 
   public void heard(long uid, long nowMs) {
     heard.put(uid, nowMs);
+    exited.remove(uid);
   }
 
   /**
    * Decides which of two processes may have a node's id. The earlier one has ended if the new one
-   * uses its address, or if it has been silent for a session. It is alive if it was still heard
-   * some time after the new one had appeared. Until either is known, it is probed.
+   * uses its address, if a probe says so, or if it has been silent for a session. It is alive if it
+   * was still heard some time after the new one had appeared. Until either is known, it is probed.
    */
   public Claim claim(MembershipImage membership, MemberNode claimant, long nowMs) {
     MemberNode present = membership.nodes().get(claimant.id());
     if (present == null
         || present.uid() == claimant.uid()
         || present.hasAddressOf(claimant)
-        || silenceMs(present, nowMs) >= awaitedForMs) {
+        || exited.contains(present.uid())
+        || silenceMs(present, nowMs) >= sessionMs) {
       claims.remove(claimant.uid());
       return Claim.GRANTED;
     }
@@ -99,9 +91,17 @@ public final class NodeSessions {
     suspected.add(uid);
   }
 
-  /** The probe of this process has ended. */
-  public void probed(long uid) {
+  /**
+   * The probe of this process has ended.
+   *
+   * @return whether the process is dead. A proxy that restarts looks like an exit for a moment.
+   */
+  public boolean probed(long uid, boolean hasExited, long nowMs) {
     probing.remove(uid);
+    if (hasExited) {
+      exited.add(uid);
+    }
+    return hasExited && nowMs - heard.getOrDefault(uid, nowMs - sessionMs) >= sessionMs;
   }
 
   /** The nodes to probe now; each stays marked until {@link #probed}. */
@@ -119,6 +119,7 @@ public final class NodeSessions {
     suspected.clear();
     // A new process is heard before the metadata has it.
     heard.values().removeIf(lastMs -> nowMs - lastMs >= deadAfterMs);
+    exited.retainAll(heard.keySet());
     claims.values().removeIf(sinceMs -> nowMs - sinceMs >= deadAfterMs);
     return due;
   }
@@ -132,47 +133,20 @@ public final class NodeSessions {
     return nowMs - heard.getOrDefault(node.uid(), startedMs);
   }
 
-  /** The silent members, for which a node that joins must wait. */
-  public List<MemberNode> awaited(MembershipImage membership, LongPredicate isMember, long nowMs) {
-    return membership.nodes().values().stream()
-        .filter(node -> silenceMs(node, nowMs) >= Math.max(probeAfterMs, awaitedForMs / 2))
-        .filter(node -> membership.isContactPoint(node) || isMember.test(node.uid()))
-        .sorted(Comparator.comparingInt(MemberNode::id))
-        .toList();
-  }
-
   /**
-   * The nodes that count as dead because of their silence. The caller must remove them.
-   *
-   * @param isMember whether Akka has this uid as a member: a process can freeze before it says so
+   * The nodes that count as dead because of their silence. The caller must remove them. After a
+   * stop of all nodes, no member is left to admit the new runs, so one session suffices.
    */
-  public List<MemberNode> dead(MembershipImage membership, LongPredicate isMember, long nowMs) {
-    if (hasLongJoin(membership, nowMs) && nowMs >= nextEarlyRemovalMs) {
-      List<MemberNode> blocking =
-          awaited(membership, isMember, nowMs).stream()
-              .filter(node -> silenceMs(node, nowMs) >= awaitedForMs)
-              .toList();
-      if (!blocking.isEmpty()) {
-        nextEarlyRemovalMs = nowMs + awaitedForMs / 2;
-        return blocking;
-      }
-    }
+  public List<MemberNode> dead(MembershipImage membership, long nowMs) {
+    Predicate<MemberNode> hasNoSession = node -> silenceMs(node, nowMs) >= sessionMs;
+    boolean isAbandoned =
+        membership.contactPoints().stream().allMatch(hasNoSession)
+            && !membership.nodes().values().stream().allMatch(hasNoSession);
     return membership.nodes().values().stream()
-        .filter(node -> silenceMs(node, nowMs) >= deadAfterMs)
+        .filter(
+            node ->
+                silenceMs(node, nowMs) >= deadAfterMs
+                    || isAbandoned && membership.isContactPoint(node))
         .toList();
-  }
-
-  private boolean hasLongJoin(MembershipImage membership, long nowMs) {
-    Set<Long> joining =
-        membership.nodes().values().stream()
-            .filter(node -> !membership.isContactPoint(node))
-            .filter(
-                node -> heard.containsKey(node.uid()) && silenceMs(node, nowMs) < awaitedForMs / 2)
-            .map(MemberNode::uid)
-            .collect(Collectors.toSet());
-    joiningSinceMs.keySet().retainAll(joining);
-    joining.forEach(uid -> joiningSinceMs.putIfAbsent(uid, heard.get(uid)));
-    long waitMs = Math.min(JOIN_WAIT_MS, awaitedForMs);
-    return joiningSinceMs.values().stream().anyMatch(sinceMs -> nowMs - sinceMs >= waitMs);
   }
 }

@@ -71,7 +71,8 @@ public final class Election {
     change.favourite = leader == partition.leader() ? PartitionImage.NO_LEADER : leader;
     for (int member : partition.isr()) {
       if (member != leader
-          && Degradation.excludes(member, change.isr, terms.minInSync(), terms.degradation())) {
+          && Degradation.excludes(
+              member, change.isr, terms.minInSync(), terms.degradation(), terms.racks())) {
         change.isr = minus(change.isr, member);
       }
     }

@@ -1,5 +1,6 @@
 package milena.metadata.election;
 
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import milena.metadata.Degradation;
@@ -14,9 +15,13 @@ import milena.metadata.Degradation;
  * @param degradation that of each broker's replica
  */
 public record ElectionTerms(
-    int minInSync, boolean unclean, IntPredicate canLead, IntFunction<Degradation> degradation) {
+    int minInSync,
+    boolean unclean,
+    IntPredicate canLead,
+    IntFunction<Degradation> degradation,
+    IntFunction<Optional<String>> racks) {
   public ElectionTerms withUnclean(boolean allowed) {
-    return new ElectionTerms(minInSync, allowed, canLead, degradation);
+    return new ElectionTerms(minInSync, allowed, canLead, degradation, racks);
   }
 
   public ElectionTerms without(int broker) {
@@ -24,6 +29,6 @@ public record ElectionTerms(
   }
 
   public ElectionTerms among(IntPredicate candidates) {
-    return new ElectionTerms(minInSync, unclean, canLead.and(candidates), degradation);
+    return new ElectionTerms(minInSync, unclean, canLead.and(candidates), degradation, racks);
   }
 }

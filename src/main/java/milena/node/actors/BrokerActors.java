@@ -228,7 +228,6 @@ public final class BrokerActors {
         broker.replication().fetching(),
         Runtime.getRuntime().availableProcessors(),
         loaded.directories().size(),
-        () -> registry.all().size(),
         registration.stalls(),
         throttles,
         broker.tier().isEnabled(),

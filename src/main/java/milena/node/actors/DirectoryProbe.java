@@ -18,7 +18,7 @@ import milena.broker.partition.ReplicaDirectory;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Measures a log directory's free space every second, and times a write to it. Like an append, the
+ * Measures a log directory's free space every second, and times writes to it. Like an append, the
  * write has no fsync; the fsyncs that topics require are timed where they happen.
  */
 final class DirectoryProbe extends AbstractBehavior<DirectoryProbe.Tick> {
@@ -26,7 +26,10 @@ final class DirectoryProbe extends AbstractBehavior<DirectoryProbe.Tick> {
   static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("milena.probe-dispatcher");
 
-  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  /** A longer pause would hide much of each stall of a disk that stalls again and again. */
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+
+  private static final int WRITES_PER_MEASUREMENT = 4;
 
   record Tick() {}
 
@@ -36,6 +39,8 @@ final class DirectoryProbe extends AbstractBehavior<DirectoryProbe.Tick> {
 
   /** Null until it could be created. */
   private FileChannel file;
+
+  private long writes;
 
   static Behavior<Tick> create(ReplicaDirectory directory, Stalls stalls) {
     return Behaviors.setup(
@@ -67,8 +72,10 @@ final class DirectoryProbe extends AbstractBehavior<DirectoryProbe.Tick> {
     if (!directory.isOnline()) {
       return onEnd();
     }
-    writing.begin(0);
-    directory.space().measure();
+    writing.begin(INTERVAL.toMillis());
+    if (++writes % WRITES_PER_MEASUREMENT == 0) {
+      directory.space().measure();
+    }
     try {
       write();
     } catch (IOException e) {

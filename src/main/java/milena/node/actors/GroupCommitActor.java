@@ -15,6 +15,9 @@ final class GroupCommitActor {
   static final DispatcherSelector DISPATCHER =
       DispatcherSelector.fromConfig("milena.journal-dispatcher");
 
+  /** What a healthy disk under load may take. */
+  private static final long FSYNC_MS = 250;
+
   private GroupCommitActor() {}
 
   static Behavior<GroupCommit.Command> create(
@@ -26,7 +29,7 @@ final class GroupCommitActor {
           Stalls.Wait fsync = stalls.forDirectory(directory.id());
           return Behaviors.receiveMessage(
               message -> {
-                fsync.begin(0);
+                fsync.begin(FSYNC_MS);
                 commit.onMessage(message);
                 fsync.end();
                 return Behaviors.same();

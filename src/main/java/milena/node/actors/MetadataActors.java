@@ -5,8 +5,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.cluster.Cluster;
-import akka.cluster.MemberStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -17,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.LongPredicate;
 import milena.broker.controller.Controller;
 import milena.broker.controller.ControllerCounts;
 import milena.broker.controller.ControllerFactory;
@@ -27,7 +24,6 @@ import milena.broker.controller.ControllerSettings;
 import milena.broker.controller.MetadataSubscriber;
 import milena.broker.controller.NodeProbe;
 import milena.broker.membership.KnownHistory;
-import milena.broker.membership.PortProbe;
 import milena.broker.membership.QuorumJoin;
 import milena.broker.membership.VoterAdmission;
 import milena.broker.raft.FollowedMetadataLog;
@@ -44,7 +40,6 @@ import milena.broker.raft.disk.ForkedLog;
 import milena.common.Problem;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
-import milena.common.config.QuorumConfig.Address;
 import milena.common.config.SettingsRules;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
@@ -200,13 +195,8 @@ final class MetadataActors {
             founding,
             setup.features().policies(),
             SharedSettings.of(config),
-            setup.config().problems().outages());
-    PortProbe ports = new PortProbe(blocking);
-    NodeProbe probe =
-        (host, port) -> {
-          Address address = peers.names().addressOf(new Address(host, port));
-          return ports.probe(address.host(), address.port());
-        };
+            setup.config().problems());
+    NodeProbe probe = peers.probe(blocking);
     return ControllerGateway.create(
         new ControllerGateway.Setup(
             log,
@@ -216,22 +206,10 @@ final class MetadataActors {
                 () -> System.nanoTime() / 1_000_000,
                 new SecureRandom(),
                 probe,
-                isMember(Cluster.get(context.getSystem())),
                 counts),
             Duration.ofMillis(config.quorum().requestTimeoutMs()),
             voter -> peers.gateway(context.getSystem(), voter),
             probe));
-  }
-
-  private static LongPredicate isMember(Cluster cluster) {
-    return uid ->
-        cluster
-            .state()
-            .members()
-            .exists(
-                member ->
-                    member.uniqueAddress().longUid() == uid
-                        && member.status() == MemberStatus.up());
   }
 
   private Behavior<VoterAdmission.Ask> admission(RatisMetadataLog log, NodeCore core) {

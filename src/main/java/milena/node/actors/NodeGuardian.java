@@ -16,7 +16,6 @@ import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +26,10 @@ import milena.broker.membership.ClusterMember;
 import milena.broker.membership.CommittedDowning;
 import milena.broker.membership.FastGossip;
 import milena.broker.membership.GossipHub;
-import milena.broker.membership.JoinBlockers;
+import milena.broker.membership.OverdueJoins;
 import milena.broker.membership.PeerWatch;
 import milena.broker.membership.RemovedMembers;
+import milena.broker.membership.UnreachableClients;
 import milena.broker.membership.UnreachablePorts;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
@@ -261,11 +261,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       Adapter.actorOf(getContext(), RemovedMembers.props(), "removed-members");
     }
     Adapter.actorOf(getContext(), CommittedDowning.props(hub), "downing");
-    Duration session = Duration.ofMillis(config.liveness().sessionMs());
+    Adapter.actorOf(getContext(), OverdueJoins.props(hub), "overdue-joins");
     Adapter.actorOf(
         getContext(),
-        JoinBlockers.props(hub, session, core.controller(), core.problems().outages()),
-        "join-blockers");
+        UnreachableClients.props(hub, core.problems().outages()),
+        "unreachable-clients");
     ActorRef<Command> self = getContext().getSelf();
     MetadataActors.clusterJoined(core).thenAccept(id -> self.tell(new ClusterKnown(id)));
     return this;
@@ -278,7 +278,6 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             config.nodeId(),
             core.controller(),
             hub,
-            core.problems(),
             new ClusterMember.Listener() {
               @Override
               public void onUp() {

@@ -48,6 +48,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   private final NodeSecurity security;
   private final String listenerName;
   private final RefusedLinks rejected;
+  final InboundConnections inbound = new InboundConnections();
   private final CompletableFuture<KafkaServer> server;
   private final CompletableFuture<Consumer<RemotingChannel>> remoting = new CompletableFuture<>();
 
@@ -139,6 +140,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
 
   @Override
   public void accept(Channel channel) {
+    inbound.watch(channel);
     RemotingChannel accepted = RemotingChannel.on(channel);
     remoting.thenAccept(arrivals -> arrivals.accept(accepted));
   }

@@ -11,15 +11,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import milena.broker.controller.Controller;
 import milena.broker.controller.ControllerGateway;
+import milena.broker.controller.NodeProbe;
 import milena.broker.controller.RemoteGateway;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.membership.ControllerNames;
 import milena.broker.membership.FounderChoice;
 import milena.broker.membership.NodeGreeting;
+import milena.broker.membership.PortProbe;
 import milena.broker.membership.VoterAdmission;
 import milena.broker.raft.FollowedMetadataLog;
 import milena.broker.raft.MetadataFeed;
@@ -49,6 +53,7 @@ public final class QuorumPeers {
   private final List<Address> bootstrap;
   private final ControllerNames names;
   private final Address own;
+  private final Optional<NodePort> port;
   private final Set<Voter> misplaced = ConcurrentHashMap.newKeySet();
   private final Map<Address, RemoteGateway> gateways = new ConcurrentHashMap<>();
   private final Map<String, ActorRef<?>> known = new ConcurrentHashMap<>();
@@ -63,6 +68,7 @@ public final class QuorumPeers {
   public QuorumPeers(NodeConfig config, Optional<NodePort> port) {
     this.nodeId = config.broker().nodeId();
     this.voters = config.voters();
+    this.port = port;
     QuorumConfig quorum = config.broker().quorum();
     this.areVotersConfigured = !quorum.voters().isEmpty();
     this.bootstrap = areVotersConfigured ? List.of() : quorum.bootstrap();
@@ -81,6 +87,22 @@ public final class QuorumPeers {
   /** The names of the controllers in this node's settings. */
   public ControllerNames names() {
     return names;
+  }
+
+  /**
+   * @param blocking resolves host names
+   */
+  public NodeProbe probe(Executor blocking) {
+    return node -> {
+      Address address = names.addressOf(new Address(node.host(), node.port()));
+      return new PortProbe(blocking)
+          .isRefused(address.host(), address.port())
+          .thenCompose(
+              isRefused ->
+                  isRefused && port.isPresent()
+                      ? port.get().inbound.haveClosed(node.uid())
+                      : CompletableFuture.completedFuture(isRefused));
+    };
   }
 
   /** Provides the metadata log, as soon as it is open. */

@@ -1,23 +1,17 @@
 package milena.node.serving;
 
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import milena.kafka.api.data.SilentFollowers;
 import milena.kafka.server.KafkaServer;
 import milena.metadata.ClusterImage;
-import milena.metadata.Degradation;
 import milena.node.actors.BrokerParts;
-import milena.replication.SettingsLease;
-import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Disconnects the clients of a broker whose leaders can't tell them that they have been replaced.
- * That ends their pending requests, and makes them ask another broker for metadata. The broker may
- * be the only one left, so it still serves those that come back. Not thread-safe.
+ * Disconnects the clients of a broker that has lost its roles or its lease, if its leaders can't
+ * tell them. That ends their pending requests, and makes them ask another broker for metadata. The
+ * broker may be the only one left, so it still serves those that come back. Not thread-safe.
  */
 public final class ClientEviction {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
@@ -35,9 +29,7 @@ public final class ClientEviction {
   private final KafkaServer server;
   private final SilentFollowers followers;
   private int cutOffChecks;
-
-  /** The directories that have hung since they were degraded. */
-  private final Set<Uuid> stuck = new HashSet<>();
+  private boolean wasStuck;
 
   ClientEviction(BrokerParts broker, KafkaServer server, SilentFollowers followers) {
     this.broker = broker;
@@ -46,25 +38,25 @@ public final class ClientEviction {
   }
 
   /** Called every second; never blocks. */
-  public void check(
-      ClusterImage image, List<Uuid> hungDirectories, boolean isMetadataHung, long wallMs) {
-    server.setHungDisk(!hungDirectories.isEmpty());
+  public void check(ClusterImage image, boolean hasHungDisk, boolean isMetadataHung, long wallMs) {
+    boolean hasLapsed = broker.registration().lease().hasLapsed(wallMs);
     // A replica that waits for its disk can't resign.
-    int self = broker.core().config().nodeId();
-    boolean isNew =
-        stuck.addAll(
-            hungDirectories.stream().filter(each -> isDegraded(image, self, each)).toList());
-    stuck.removeIf(each -> !isDegraded(image, self, each));
-    if (isNew) {
+    boolean isStuck = hasHungDisk && (hasLapsed || broker.registration().hasReleased());
+    server.setHungDisk(isStuck);
+    if (isStuck && !wasStuck && !isMetadataHung) {
       log("their requests may wait for a hung disk");
       server.disconnectClients();
     }
+    wasStuck = isStuck;
 
+    int self = broker.core().config().nodeId();
     boolean mayBeReplaced =
-        isMetadataHung ? leadsWith(image, id -> id != self) : isCutOff(image, wallMs);
+        isMetadataHung
+            ? isStuck && leadsWith(image, id -> id != self)
+            : hasLapsed && isCutOff(image);
     cutOffChecks = mayBeReplaced ? cutOffChecks + 1 : 0;
     // A Java client asks another broker only after several connections have failed in a row.
-    int early = hungDirectories.isEmpty() ? EARLY_INTERVAL_CHECKS : 1;
+    int early = hasHungDisk ? 1 : EARLY_INTERVAL_CHECKS;
     if (cutOffChecks == early) {
       log(
           "this broker gets no metadata and %s, so it may have been replaced. That is repeated while it lasts"
@@ -76,15 +68,9 @@ public final class ClientEviction {
     }
   }
 
-  private static boolean isDegraded(ClusterImage image, int broker, Uuid directory) {
-    return Degradation.of(image, broker, directory).stage() == Degradation.Stage.DEGRADED;
-  }
-
   /** While only the controllers are down, the followers keep fetching. */
-  private boolean isCutOff(ClusterImage image, long wallMs) {
-    SettingsLease lease = broker.registration().lease();
-    return (lease.hasLapsed(wallMs) || lease.isMetadataStalled())
-        && followers.haveAllStopped()
+  private boolean isCutOff(ClusterImage image) {
+    return followers.haveAllStopped()
         && broker.core().settings().broker(image).degradesBrokers()
         && leadsWith(image, followers::isSilent);
   }

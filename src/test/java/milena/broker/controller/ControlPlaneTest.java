@@ -22,6 +22,7 @@ import milena.broker.raft.RaftRpc;
 import milena.broker.raft.RaftSettings;
 import milena.broker.raft.RatisMetadataLog;
 import milena.common.OutageLog;
+import milena.common.Problems;
 import milena.common.config.TestSettings;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
@@ -77,7 +78,7 @@ public class ControlPlaneTest extends JUnitSuite {
               List.of(),
               Policies.NONE,
               Map.of(),
-              OutageLog.WARNINGS);
+              new Problems(1));
       gateway =
           kit.spawn(
               TestSystems.gateway(
@@ -87,9 +88,7 @@ public class ControlPlaneTest extends JUnitSuite {
                       TestSettings.ANY_RULES,
                       () -> System.nanoTime() / 1_000_000,
                       new Random(1),
-                      (host, port) ->
-                          CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED),
-                      uid -> false,
+                      node -> CompletableFuture.completedFuture(false),
                       new ControllerCounts()),
                   TIMEOUT));
       lifecycle =

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import milena.broker.raft.InMemoryMetadataLog;
 import milena.broker.raft.MetadataLogs;
-import milena.common.OutageLog;
 import milena.common.Outcome;
+import milena.common.Problems;
 import milena.common.config.TestSettings;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
@@ -50,7 +50,6 @@ public abstract class ControllerFixture extends JUnitSuite {
   final ControllerCounts counts = new ControllerCounts();
 
   /** The result of probing any node. */
-  volatile NodeProbe.Finding finding = NodeProbe.Finding.UNDECIDED;
 
   /** What a broker announces when it registers. */
   Map<String, String> missingLibraries = Map.of();
@@ -83,15 +82,14 @@ public abstract class ControllerFixture extends JUnitSuite {
             List.of(ADMIN),
             Policies.NONE,
             Map.of("super.users", "User:a", "a", "1"),
-            OutageLog.WARNINGS);
+            new Problems(1));
     ControllerFactory factory =
         ControllerFactory.of(
             settings,
             TestSettings.ANY_RULES,
             () -> nowMs.addAndGet(stepMs.get()),
             new Random(1),
-            (host, port) -> CompletableFuture.completedFuture(finding),
-            uid -> false,
+            node -> CompletableFuture.completedFuture(false),
             counts);
     gateway =
         kit.spawn(

@@ -138,8 +138,7 @@ public class ControllerGatewayTest extends JUnitSuite {
   public void eachRoundOfADeadLeaderIsCalled() throws Exception {
     MemberNode leader = new MemberNode(2, "host", 9, 7, true);
     log.image = log.image.apply(new MemberEvent.NodePresent(leader));
-    Iterator<NodeProbe.Finding> findings =
-        Stream.iterate(NodeProbe.Finding.UNDECIDED, last -> NodeProbe.Finding.DEAD).iterator();
+    Iterator<Boolean> findings = Stream.iterate(false, last -> true).iterator();
     ActorRef<Controller.Command> gateway =
         kit.spawn(
             ControllerGateway.create(
@@ -148,7 +147,7 @@ public class ControllerGatewayTest extends JUnitSuite {
                     this::controllerOf,
                     Duration.ofSeconds(30),
                     node -> Optional.empty(),
-                    (host, port) -> CompletableFuture.completedFuture(findings.next()))));
+                    any -> CompletableFuture.completedFuture(findings.next()))));
     log.observer.join().onLeader(leader.id());
     Await.until(
         "two rounds have started",

@@ -110,17 +110,6 @@ public class ControllerMembershipTest extends ControllerFixture {
   }
 
   @Test
-  public void aSilentMachineIsNotGivenAWholeSession() {
-    withBroker();
-    announce(1, 10, 1);
-    assertEquals(Errors.NONE, create("t", 1, false));
-    finding = NodeProbe.Finding.UNREACHABLE;
-    passHalfASession();
-    awaitFence();
-    assertFalse(log.image().topic("t").partition(0).hasLeader());
-  }
-
-  @Test
   public void aSecondMachineWithTheSameNodeIdIsRejectedAndTheFirstStays() {
     log.lead(1);
     assertTrue(announce(10, 1).ok());

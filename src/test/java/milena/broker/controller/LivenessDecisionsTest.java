@@ -1,6 +1,7 @@
 package milena.broker.controller;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import milena.common.OutageLog;
+import milena.common.Problems;
 import milena.common.config.TestSettings;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
@@ -34,13 +35,12 @@ public class LivenessDecisionsTest extends JUnitSuite {
               List.of(),
               Policies.NONE,
               Map.of(),
-              OutageLog.WARNINGS),
+              new Problems(1)),
           nowMs::get,
           -1,
           new ControllerCounts(),
           queued,
-          node -> {},
-          uid -> false);
+          node -> {});
 
   @Test
   public void aShortSessionDoesNotRemoveANodeThatIsBusyStarting() {
@@ -105,6 +105,30 @@ public class LivenessDecisionsTest extends JUnitSuite {
       if (ms % 500 == 0) {
         liveness.announce(image, waiting, FormatVersion.LATEST);
       }
+      assertEquals("after " + ms + " ms", List.of(), liveness.check(image).events());
+    }
+  }
+
+  @Test
+  public void aClosedPortFencesABrokerAtOnceButRemovesItOnlyAfterASilence() {
+    MemberNode node = new MemberNode(1, "host", 1, 10, true);
+    ClusterImage image = Images.brokers(1).apply(new NodePresent(node));
+    heartbeat(image, 1);
+    for (int ms = 0; ms <= 3_000; ms += 100) {
+      nowMs.set(ms);
+      image = Images.after(image, liveness.probed(image, new LivenessDecisions.Probed(node, true)));
+      assertTrue(image.brokers().get(1).fenced());
+      assertEquals("after " + ms + " ms", ms == 3_000, image.membership().isGone(10));
+    }
+  }
+
+  @Test
+  public void aNodeWhoseBrokerSendsHeartbeatsIsNeverRemoved() {
+    ClusterImage image =
+        Images.brokers(1).apply(new NodePresent(new MemberNode(1, "host", 1, 10, true)));
+    for (int ms = 0; ms <= 60_000; ms += 100) {
+      nowMs.set(ms);
+      heartbeat(image, 1);
       assertEquals("after " + ms + " ms", List.of(), liveness.check(image).events());
     }
   }

@@ -204,7 +204,8 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY),
             new Complaints(
                 List.of(ID),
-                List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1, true))),
+                List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1, true)),
+                List.of(3)),
             List.of(new ReleasedEpoch(new TopicIdPartition(ID, 0), 3))),
         new ClusterCommands.Demote(1, true, ref(ClusterCommands.Demoted.class)),
         new ClusterCommands.Demoted(FAILED, 7),
@@ -294,7 +295,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY),
             0,
             Set.of(ID)),
-        new Controller.NodeAnnounced(Outcome.SUCCESS, List.of(2), 3_000),
+        new Controller.NodeAnnounced(Outcome.SUCCESS, 12, 3_000),
         new Controller.SuspectNode(1, -7),
         new Controller.NodeEnds(1, -7, ref(Controller.NodeEnded.class)),
         new Controller.NodeEnded(FAILED),

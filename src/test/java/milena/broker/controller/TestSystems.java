@@ -22,7 +22,7 @@ final class TestSystems {
             controllers,
             timeout,
             nodeId -> Optional.empty(),
-            (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED)));
+            node -> CompletableFuture.completedFuture(false)));
   }
 
   static Config config() {

@@ -12,6 +12,7 @@ import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import milena.broker.controller.Stalls;
@@ -91,7 +91,6 @@ public class ReplicaFetcherTest extends JUnitSuite {
   private final ReplicationThrottles throttles =
       new ReplicationThrottles(SELF, ThrottleConfig.of(ConfigLayers.of(Map.of())), () -> 0);
   private final AtomicLong nowMs = new AtomicLong();
-  private final AtomicInteger replicas = new AtomicInteger();
   private final Stalls stalls = new Stalls(nowMs::get);
   private final ReplicaFetchers.Setup setup =
       new ReplicaFetchers.Setup(
@@ -112,13 +111,11 @@ public class ReplicaFetcherTest extends JUnitSuite {
               .fetching(),
           32,
           1,
-          replicas::get,
           stalls,
           throttles,
           true,
           () -> true);
-  private final ActorRef<FetcherCommand> fetcher =
-      kit.spawn(ReplicaFetcher.create(LEADER, Uuid.ONE_UUID, setup));
+  private final ActorRef<FetcherCommand> fetcher = kit.spawn(ReplicaFetcher.create(LEADER, setup));
 
   @After
   public void end() {
@@ -354,7 +351,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   private boolean plansToDisconnectForOneMore(int partitions) {
-    var stepped = BehaviorTestKit.create(ReplicaFetcher.create(LEADER, Uuid.ONE_UUID, setup));
+    var stepped = BehaviorTestKit.create(ReplicaFetcher.create(LEADER, setup));
     for (int i = 0; i < partitions; i++) {
       stepped.run(following(i, 0));
     }
@@ -365,49 +362,42 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   @Test
-  public void reportsALateLeaderAndThenASlowDiskButNoTimeThatALargeResponseNeeds()
-      throws Exception {
+  public void aFetchStallsOnlyWhileNoBytesArrive() throws Exception {
     follow(0, 0);
     Requested first = settled("0@0");
-    nowMs.addAndGet(first.request.maxWaitMs() + 1_000);
+    nowMs.addAndGet(first.request.maxWaitMs());
+    for (int packet = 0; packet < 1_000; packet++) {
+      first.onBytes.run();
+      nowMs.addAndGet(200);
+    }
+    assertEquals(List.of(), stalls.within(Long.MAX_VALUE));
+    assertEquals(List.of(LEADER), stalls.responsiveWithin(1_000));
+
+    nowMs.addAndGet(800);
     assertEquals(
         List.of(new Stall(Cause.NETWORK, LEADER, Uuid.ZERO_UUID, 1_000, -1, false)),
         stalls.within(0));
-
-    first.respond(
-        data(0, 0).setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(10_000_000))));
-    replica.expectMessageClass(Fetched.class);
-    nowMs.addAndGet(2_000);
-    assertEquals(List.of(), stalls.within(60_000));
-    nowMs.addAndGet(1_001);
-    assertEquals(
-        List.of(new Stall(Cause.DISK_SLOW, -1, Uuid.ONE_UUID, 1_000, -1, false)), stalls.within(0));
+    assertEquals(List.of(), stalls.responsiveWithin(1_000));
   }
 
   @Test
-  public void aBrokerWithManyReplicasMayBeBusyWithTheOthers() throws Exception {
-    replicas.set(30_000);
+  public void aWaitForTheReplicasIsNoStall() throws Exception {
     follow(0, 0);
-    Requested first = settled("0@0");
-    nowMs.addAndGet(7_000);
-    first.respond(data(0, 0));
+    settled("0@0").respond(data(0, 0));
     replica.expectMessageClass(Fetched.class);
-    nowMs.addAndGet(7_000);
-    assertEquals(List.of(), stalls.within(60_000));
-    nowMs.addAndGet(1_000);
-    assertEquals(Cause.DISK_SLOW, stalls.within(0).get(0).cause());
+    nowMs.addAndGet(60_000);
+    assertEquals(List.of(), stalls.within(Long.MAX_VALUE));
   }
 
   @Test
-  public void aReplicaThatCatchesUpMayShareTheBandwidthWithManyOthers() throws Exception {
+  public void refusedConnectionsAreNoStall() throws Exception {
     follow(0, 0);
-    Requested first = settled("0@0");
-    nowMs.addAndGet(10_000);
-    first.respond(
-        data(0, 5).setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(10_000_000))));
-    replica.expectMessageClass(Fetched.class);
-    nowMs.addAndGet(10_000);
-    assertEquals(List.of(), stalls.within(60_000));
+    for (int attempt = 0; attempt < 4; attempt++) {
+      Requested next = settled("0@0");
+      nowMs.addAndGet(next.request.maxWaitMs());
+      next.reply.completeExceptionally(new ConnectException("Connection refused"));
+    }
+    assertEquals(List.of(), stalls.within(Long.MAX_VALUE));
   }
 
   @Test
@@ -530,6 +520,7 @@ public class ReplicaFetcherTest extends JUnitSuite {
   }
 
   private static final class Requested {
+    volatile Runnable onBytes;
     private final FetchRequestData request;
     private final CompletableFuture<FetcherConnection.Response> reply = new CompletableFuture<>();
     private final AtomicBoolean free = new AtomicBoolean();
@@ -564,8 +555,9 @@ public class ReplicaFetcherTest extends JUnitSuite {
 
   private final class Link implements FetcherConnection {
     @Override
-    public CompletionStage<Response> fetch(FetchRequestData request) {
+    public CompletionStage<Response> fetch(FetchRequestData request, Runnable onBytes) {
       Requested next = new Requested(request);
+      next.onBytes = onBytes;
       requested.add(next);
       return next.reply;
     }

@@ -1,6 +1,7 @@
 package milena.broker.membership;
 
-import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,7 +11,6 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import milena.broker.controller.NodeProbe.Finding;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -18,9 +18,9 @@ import org.scalatestplus.junit.JUnitSuite;
 public class PortProbeTest extends JUnitSuite {
   private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 
-  private static Finding look(int port) throws ExecutionException, InterruptedException {
+  private static boolean isRefused(int port) throws ExecutionException, InterruptedException {
     return new PortProbe(Runnable::run)
-        .probe(HERE.getHostAddress(), port)
+        .isRefused(HERE.getHostAddress(), port)
         .toCompletableFuture()
         .get();
   }
@@ -30,14 +30,14 @@ public class PortProbeTest extends JUnitSuite {
     int port;
     try (ServerSocket neverAccepts = new ServerSocket(0, 50, HERE)) {
       port = neverAccepts.getLocalPort();
-      assertEquals(Finding.UNDECIDED, look(port));
+      assertFalse(isRefused(port));
     }
-    assertEquals(Finding.DEAD, look(port));
+    assertTrue(isRefused(port));
   }
 
   /** A full backlog drops connections, as a disconnected network does. */
   @Test
-  public void aSilentNodeIsUnreachable() throws Exception {
+  public void aSilentMachineIsNotDead() throws Exception {
     List<Socket> queue = new ArrayList<>();
     try (ServerSocket full = new ServerSocket(0, 1, HERE)) {
       try {
@@ -47,7 +47,7 @@ public class PortProbeTest extends JUnitSuite {
           next.connect(new InetSocketAddress(HERE, full.getLocalPort()), 200);
         }
       } catch (IOException isFull) {
-        assertEquals(Finding.UNREACHABLE, look(full.getLocalPort()));
+        assertFalse(isRefused(full.getLocalPort()));
         return;
       } finally {
         for (Socket each : queue) {

@@ -58,7 +58,7 @@ public class BrokerConnectionsTest extends JUnitSuite {
     for (int records = 1; records < 4; records++) {
       partition.append("a");
       FetcherConnection.Response response =
-          connection.fetch(request(0)).toCompletableFuture().get(10, TimeUnit.SECONDS);
+          connection.fetch(request(0), () -> {}).toCompletableFuture().get(10, TimeUnit.SECONDS);
       var data = response.response().responses().get(0).partitions().get(0);
       assertEquals(records, data.highWatermark());
       response.memory().release();
@@ -68,8 +68,8 @@ public class BrokerConnectionsTest extends JUnitSuite {
   @Test
   public void aFetchFailsWhenItsConnectionCloses() throws Exception {
     topics.host("t", 0);
-    connection.fetch(request(0)).toCompletableFuture().get(10, TimeUnit.SECONDS);
-    var waiting = connection.fetch(request(10_000)).toCompletableFuture();
+    connection.fetch(request(0), () -> {}).toCompletableFuture().get(10, TimeUnit.SECONDS);
+    var waiting = connection.fetch(request(10_000), () -> {}).toCompletableFuture();
     server.close();
     Throwable failure =
         Assert.assertThrows(ExecutionException.class, () -> waiting.get(10, TimeUnit.SECONDS));

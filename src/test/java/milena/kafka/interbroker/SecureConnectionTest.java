@@ -107,7 +107,8 @@ public class SecureConnectionTest extends JUnitSuite {
         new FetchTopic().setTopicId(topics.partitions().images().current().topic("t").id());
     topic.partitions().add(new FetchPartition().setPartition(0).setPartitionMaxBytes(1 << 20));
     FetchRequestData request = new FetchRequestData().setMinBytes(1).setTopics(List.of(topic));
-    var response = connection.fetch(request).toCompletableFuture().get(10, TimeUnit.SECONDS);
+    var response =
+        connection.fetch(request, () -> {}).toCompletableFuture().get(10, TimeUnit.SECONDS);
     return response.response().responses().get(0).partitions().get(0);
   }
 

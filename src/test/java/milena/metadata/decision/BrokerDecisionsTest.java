@@ -283,14 +283,6 @@ public class BrokerDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void anUnreachableBrokerHasAThirdOfASession() {
-    BrokerSessions sessions = new BrokerSessions(3_000, 10_000, -1);
-    sessions.heard(2, 102, 5, 12_000);
-    assertEquals(List.of(), sessions.unreachable(two, 2, 12_999));
-    assertEquals(List.of(two.brokers().get(2)), sessions.unreachable(two, 2, 13_000));
-  }
-
-  @Test
   public void thePreviousControllerHasHalfASession() {
     BrokerSessions sessions = new BrokerSessions(3_000, 10_000, 2);
     sessions.heard(1, 101, 5, 11_000);

@@ -2,6 +2,7 @@ package milena.metadata.decision;
 
 import static milena.metadata.Complaints.NO_PEER;
 import static milena.metadata.Degradation.WHOLE_BROKER;
+import static milena.metadata.decision.DegradationDecisions.RECOVERY_MS;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -15,7 +16,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import milena.common.TopicIdPartition;
+import milena.metadata.BrokerEvent.BrokerRegistered;
 import milena.metadata.BrokerEvent.BrokerStateChanged;
+import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.Complaints.Stall;
@@ -45,8 +48,12 @@ public class DegradationTest extends JUnitSuite {
   private Handovers handovers = new Handovers(RULES, true);
   private final List<Wait> waits = new ArrayList<>();
   private final Map<Integer, Long> stuckAtSequence = new HashMap<>();
-  private DegradationDecisions decisions = new DegradationDecisions(RULES, UNIT_MS);
+  private DegradationDecisions decisions = new DegradationDecisions(RULES, RECOVERY_MS);
   private ClusterImage image = cluster(3, Images.partition(2, 3, 1));
+
+  /** The leaders from which each broker gets bytes. */
+  private final Map<Integer, List<Integer>> served = new HashMap<>();
+
   private Set<Integer> full = Set.of();
   private long nowMs;
 
@@ -75,7 +82,7 @@ public class DegradationTest extends JUnitSuite {
 
   @Test
   public void aBrokerThatAccusesEverybodyIsDegradedItself() {
-    image = cluster(100, Images.partition(2, 3, 1));
+    image = cluster(100, Images.partition(2, 3, 50));
     IntStream.rangeClosed(1, 20).forEach(peer -> stall(50, Cause.NETWORK, peer, 60_000));
     pass(30_000);
     assertEquals(Map.of(50, Cause.NETWORK), degraded());
@@ -150,13 +157,109 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
-  public void theWrongEndOfALinkMakesWayForTheRightOne() {
+  public void theWrongEndOfALinkMakesWayForTheRightOneAndNeedsNoProbation() {
+    image = cluster(3, Images.partition(2, 1, 3));
     stall(3, Cause.NETWORK, 2, 60_000);
     pass(4_000);
     assertEquals(Map.of(2, Cause.NETWORK), degraded());
     stall(3, Cause.NETWORK, 1, 60_000);
     pass(4_000);
     assertEquals(Map.of(3, Cause.NETWORK), degraded());
+    assertEquals(Map.of(), Degradation.of(image, 2));
+  }
+
+  @Test
+  public void aLeaderThatServesAnotherFollowerOnTimeIsCleared() {
+    image = cluster(5, Images.partition(2, 3, 4, 5));
+    served.put(5, List.of(2));
+    stall(3, Cause.NETWORK, 2, 60_000);
+    stall(4, Cause.NETWORK, 2, 60_000);
+    pass(30_000);
+    assertEquals(Map.of(3, Cause.NETWORK, 4, Cause.NETWORK), degraded());
+    assertEquals(0, partition().leaderEpoch());
+  }
+
+  @Test
+  public void stallsWithAnEarlierIncarnationDegradeNobody() {
+    for (int peer : List.of(1, 3)) {
+      stall(2, Cause.NETWORK, peer, 12_000);
+      stall(peer, Cause.NETWORK, 2, 12_000);
+      image = image.apply(new BrokerStateChanged(peer, 100 + peer, true, false));
+    }
+    pass(10_000);
+    for (int peer : List.of(1, 3)) {
+      fenceBriefly(peer);
+      image = image.apply(new BrokerStateChanged(peer, 100 + peer, false, false));
+    }
+    pass(2_000);
+    assertEquals(
+        List.of(),
+        diagnosis.diagnose(image, nowMs).findings().stream()
+            .filter(Diagnosis.Finding::isConfirmed)
+            .toList());
+    pass(10_000);
+    assertEquals(Map.of(), Degradation.of(image, 2));
+  }
+
+  @Test
+  public void aStoppedBrokerHasNoEvidenceAndTakesNoPlace() {
+    image = cluster(4, Images.partition(2, 3, 1));
+    full = Set.of(4);
+    pass(STEP_MS);
+    image = image.apply(new BrokerStateChanged(4, 104, true, false));
+    stall(3, Cause.DISK_SLOW, NO_PEER, 60_000);
+    pass(3_500);
+    assertEquals(Cause.DISK_SLOW, degraded().get(3));
+    demote(4, false);
+    pass(1_000);
+    assertEquals(Set.of(3), degraded().keySet());
+  }
+
+  @Test
+  public void theLastReplicaOutsideTheLeadersRackStaysInTheIsr() {
+    for (BrokerImage each : image.brokers().values()) {
+      Optional<String> rack = Optional.of(each.id() == 3 ? "b" : "a");
+      image =
+          image.apply(
+              new BrokerRegistered(
+                  new BrokerImage(
+                      each.id(),
+                      each.epoch(),
+                      each.incarnation(),
+                      each.listeners(),
+                      rack,
+                      each.directories(),
+                      false,
+                      false)));
+    }
+    served.put(1, List.of(2));
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(10_000);
+    assertEquals(Map.of(3, Cause.NETWORK), degraded());
+    assertPartition(2, List.of(2, 3, 1));
+  }
+
+  @Test
+  public void aPauseDoesNotExtendAProbationButARelapseSoonAfterItCounts() {
+    full = Set.of(2);
+    pass(STEP_MS);
+    full = Set.of();
+    pass(RECOVERY_MS + 10_000);
+    stall(2, Cause.PAUSES, NO_PEER, 2_000);
+    pass(10_000);
+    assertEquals(Map.of(), Degradation.of(image, 2));
+    full = Set.of(2);
+    pass(STEP_MS);
+    assertEquals(1, Degradation.worstOf(image, 2).relapses());
+  }
+
+  @Test
+  public void aPauseAndTheStalledLinksThatOutlastItAreOneHiccup() {
+    stall(2, Cause.PAUSES, NO_PEER, 2_500);
+    stall(1, Cause.NETWORK, 2, 3_500);
+    stall(3, Cause.NETWORK, 2, 3_500);
+    pass(10_000);
+    assertEquals(Map.of(), Degradation.of(image, 2));
   }
 
   @Test
@@ -208,11 +311,11 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
-  public void theBadLinkOfAFollowerThatIsNotInSyncDegradesThatFollower() {
-    image = cluster(3, ledAloneBy2(List.of()));
+  public void theBadLinkOfAFollowerThatDelaysNoWriteDegradesNobody() {
+    image = cluster(3, ledAloneBy2(List.of(3)));
     stall(3, Cause.NETWORK, 2, 60_000);
     pass(30_000);
-    assertEquals(Map.of(3, Cause.NETWORK), degraded());
+    assertEquals(Map.of(), degraded());
   }
 
   private static PartitionImage ledAloneBy2(List<Integer> elr) {
@@ -309,8 +412,8 @@ public class DegradationTest extends JUnitSuite {
     full = Set.of(3);
     pass(STEP_MS);
     var replicas = Degradation.ofReplicas(image, partition());
-    assertFalse(Degradation.excludes(2, List.of(1, 3), 2, replicas));
-    assertTrue(Degradation.excludes(3, List.of(1, 2, 3), 2, replicas));
+    assertFalse(Degradation.excludes(2, List.of(1, 3), 2, replicas, image::rackOf));
+    assertTrue(Degradation.excludes(3, List.of(1, 2, 3), 2, replicas, image::rackOf));
   }
 
   @Test
@@ -337,7 +440,7 @@ public class DegradationTest extends JUnitSuite {
   }
 
   private void use(ElectionRules rules) {
-    decisions = new DegradationDecisions(rules, UNIT_MS);
+    decisions = new DegradationDecisions(rules, RECOVERY_MS);
     handovers = new Handovers(rules, true);
   }
 
@@ -367,11 +470,13 @@ public class DegradationTest extends JUnitSuite {
     for (long endMs = nowMs + ms; nowMs < endMs; ) {
       nowMs += STEP_MS;
       for (int broker : image.brokers().keySet()) {
+        if (image.brokers().get(broker).fenced()) {
+          continue;
+        }
         long applied = stuckAtSequence.getOrDefault(broker, image.lastSequence());
         diagnosis.heard(image, broker, applied, complaints(broker), nowMs);
       }
-      var events =
-          decisions.decide(image, diagnosis.diagnose(image, nowMs).findings(), nowMs, nowMs);
+      var events = decisions.decide(image, diagnosis.diagnose(image, nowMs), nowMs, nowMs);
       assertEquals(List.of(), RiskyElection.among(image, events));
       image = image.applyAll(events);
       handOver();
@@ -406,7 +511,8 @@ public class DegradationTest extends JUnitSuite {
                         nowMs - each.fromMs,
                         nowMs - each.toMs,
                         each.cause == Cause.DISK_SLOW))
-            .toList());
+            .toList(),
+        served.getOrDefault(broker, List.of()));
   }
 
   private Map<Integer, Cause> degraded() {

@@ -1,10 +1,11 @@
 package milena.metadata.decision;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberEvent.NodePresent;
@@ -20,7 +21,6 @@ public class NodeSessionsTest extends JUnitSuite {
   private static final MemberNode TWO = new MemberNode(2, "host", 2, 20, true);
 
   private static final MemberNode JOINING = new MemberNode(3, "host", 3, 30, false);
-  private static final LongPredicate NO_MEMBER = uid -> false;
 
   private final MembershipImage both = present(ONE, TWO);
   private final NodeSessions sessions = new NodeSessions(100, 200, 1_000, 0);
@@ -41,7 +41,7 @@ public class NodeSessionsTest extends JUnitSuite {
   public void aSilentNodeIsProbedOnceASecond() {
     MembershipImage one = present(ONE);
     assertEquals(List.of(ONE), sessions.toProbe(one, 120));
-    sessions.probed(10);
+    sessions.probed(10, false, 120);
     assertEquals(List.of(), sessions.toProbe(one, 1_119));
     assertEquals(List.of(ONE), sessions.toProbe(one, 1_120));
     assertEquals("that probe has not ended", List.of(), sessions.toProbe(one, 3_000));
@@ -53,53 +53,41 @@ public class NodeSessionsTest extends JUnitSuite {
     sessions.heard(20, 0);
     sessions.suspect(20);
     assertEquals(List.of(TWO), sessions.toProbe(both, 1));
-    sessions.probed(20);
+    sessions.probed(20, false, 1);
     assertEquals(List.of(), sessions.toProbe(both, 2));
   }
 
   @Test
-  public void aSilentMemberIsDeadAfterASessionIfAnotherNodeHasWaitedForIt() {
-    MembershipImage image = present(ONE, TWO, JOINING);
-    assertEquals(List.of(), deadWhileHearing(image, NO_MEMBER, 0, 300, ONE));
-    assertEquals(List.of(TWO), sessions.awaited(image, NO_MEMBER, 300));
-    assertEquals(List.of(), deadWhileHearing(image, NO_MEMBER, 310, 500, ONE, JOINING));
-    assertEquals(List.of(TWO), deadWhileHearing(image, NO_MEMBER, 510, 510, ONE, JOINING));
+  public void aNodeThatWaitsToJoinDoesNotHastenTheRemovalOfASilentMember() {
+    assertEquals(List.of(), deadWhileHearing(present(ONE, TWO, JOINING), 0, 990, ONE, JOINING));
+  }
+
+  @Test
+  public void aNodeWhosePortIsClosedIsDeadAfterASessionButMayBeReplacedAtOnce() {
+    MemberNode next = new MemberNode(1, "elsewhere", 9, 11, false);
+    sessions.heard(10, 50);
+    assertFalse(sessions.probed(10, true, 60));
+    sessions.heard(10, 70);
+    assertEquals(Claim.OPEN, sessions.claim(both, next, 70));
+    assertFalse(sessions.probed(10, true, 269));
+    assertEquals(Claim.GRANTED, sessions.claim(both, next, 269));
+    assertTrue(sessions.probed(10, true, 270));
   }
 
   @Test
   public void afterAFullStopAllSilentMembersAreDeadTogether() {
-    assertEquals(
-        List.of(ONE, TWO),
-        deadWhileHearing(present(ONE, TWO, JOINING), NO_MEMBER, 0, 200, JOINING));
-  }
-
-  @Test
-  public void aNodeThatFreezesWhileJoiningBlocksOthersOnlyOnceAkkaHasAdmittedIt() {
-    MemberNode frozen = new MemberNode(2, "host", 2, 20, false);
-    MembershipImage image = present(ONE, frozen, JOINING);
-    assertEquals(List.of(), deadWhileHearing(image, NO_MEMBER, 0, 400, ONE, JOINING));
-    assertEquals(List.of(frozen), deadWhileHearing(image, uid -> true, 410, 410, ONE, JOINING));
-  }
-
-  @Test
-  public void oneRemovalIsNotFollowedByTheNextAtOnce() {
-    sessions.heard(10, 10);
-    assertEquals(
-        List.of(TWO), deadWhileHearing(present(ONE, TWO, JOINING), NO_MEMBER, 0, 200, JOINING));
-    MembershipImage rest = present(ONE, JOINING);
-    assertEquals(List.of(), deadWhileHearing(rest, NO_MEMBER, 210, 290, JOINING));
-    assertEquals(List.of(ONE), deadWhileHearing(rest, NO_MEMBER, 300, 300, JOINING));
+    assertEquals(List.of(ONE, TWO), deadWhileHearing(present(ONE, TWO, JOINING), 0, 200, JOINING));
   }
 
   /** Checks every 10 ms, and returns all that was found. */
   private List<MemberNode> deadWhileHearing(
-      MembershipImage image, LongPredicate isMember, long fromMs, long toMs, MemberNode... live) {
+      MembershipImage image, long fromMs, long toMs, MemberNode... live) {
     List<MemberNode> dead = new ArrayList<>();
     for (long nowMs = fromMs; nowMs <= toMs; nowMs += 10) {
       for (MemberNode node : live) {
         sessions.heard(node.uid(), nowMs);
       }
-      dead.addAll(sessions.dead(image, isMember, nowMs));
+      dead.addAll(sessions.dead(image, nowMs));
     }
     return dead;
   }
@@ -137,14 +125,14 @@ public class NodeSessionsTest extends JUnitSuite {
     sessions.heard(10, 5_000);
     sessions.heard(20, 5_000);
     sessions.toProbe(present(ONE), 5_000);
-    assertEquals(List.of(), sessions.dead(both, NO_MEMBER, 5_000));
+    assertEquals(List.of(), sessions.dead(both, 5_000));
   }
 
   @Test
   public void anUnreachableNodeIsDeadAfterALongSilence() {
     sessions.heard(10, 200);
-    assertEquals(List.of(), sessions.dead(both, NO_MEMBER, 999));
-    assertEquals(List.of(TWO), sessions.dead(both, NO_MEMBER, 1_000));
-    assertEquals(List.of(ONE, TWO), sessions.dead(both, NO_MEMBER, 1_200));
+    assertEquals(List.of(), sessions.dead(both, 999));
+    assertEquals(List.of(TWO), sessions.dead(both, 1_000));
+    assertEquals(List.of(ONE, TWO), sessions.dead(both, 1_200));
   }
 }

@@ -162,7 +162,9 @@ public class ReassignmentsTest extends JUnitSuite {
     assertEquals(Errors.NONE, cancel());
     assertPlan(List.of(2, 1), List.of(), List.of());
 
-    ElectionTerms all = new ElectionTerms(2, false, broker -> true, broker -> Degradation.NONE);
+    ElectionTerms all =
+        new ElectionTerms(
+            2, false, broker -> true, broker -> Degradation.NONE, any -> Optional.empty());
     PartitionImage crashed = Election.withoutReplica(partition(), 1, all).orElseThrow();
     assertEquals(1, Election.elect(crashed, all).orElse(crashed).leader());
   }

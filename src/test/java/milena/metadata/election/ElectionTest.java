@@ -27,7 +27,8 @@ public class ElectionTest extends JUnitSuite {
   @Rule public final SeedRule seeds = new SeedRule();
 
   private static ElectionTerms terms(int minInSync, IntPredicate canLead) {
-    return new ElectionTerms(minInSync, false, canLead, broker -> Degradation.NONE);
+    return new ElectionTerms(
+        minInSync, false, canLead, broker -> Degradation.NONE, any -> Optional.empty());
   }
 
   private static PartitionImage p(
@@ -143,7 +144,8 @@ public class ElectionTest extends JUnitSuite {
   @Test
   public void anUncleanElectionPicksAnyReplica() {
     ElectionTerms unclean =
-        new ElectionTerms(1, true, broker -> broker == 3, broker -> Degradation.NONE);
+        new ElectionTerms(
+            1, true, broker -> broker == 3, broker -> Degradation.NONE, any -> Optional.empty());
     assertBecomes(
         p(List.of(3), List.of(), 3, 3, 6, 9),
         Election.withoutBroker(p(List.of(1), List.of(2), 1, 1, 5, 8), 1, unclean));
@@ -153,7 +155,7 @@ public class ElectionTest extends JUnitSuite {
         Election.withoutBroker(
                 p(List.of(1, 2), List.of(), 1, 1, 5, 8),
                 1,
-                new ElectionTerms(1, true, ALL, id -> Degradation.NONE))
+                new ElectionTerms(1, true, ALL, id -> Degradation.NONE, any -> Optional.empty()))
             .orElseThrow()
             .leader());
   }

@@ -21,7 +21,6 @@ import milena.broker.controller.Controller.Command;
 import milena.broker.controller.Controller.CreateTopics;
 import milena.broker.controller.Controller.TopicsCreated;
 import milena.broker.controller.ControllerGateway;
-import milena.broker.controller.NodeProbe;
 import milena.broker.membership.ControllerNames;
 import milena.broker.raft.MetadataLog;
 import milena.common.Outcome;
@@ -133,7 +132,7 @@ public class LargeRequestsTest extends JUnitSuite {
                 (term, former) -> controller(),
                 Duration.ofSeconds(1),
                 voter -> peers.gateway(system, voter),
-                (host, port) -> CompletableFuture.completedFuture(NodeProbe.Finding.UNDECIDED)));
+                node -> CompletableFuture.completedFuture(false)));
     return AskPattern.<SpawnProtocol.Command, ActorRef<Command>>ask(
             system,
             replyTo ->

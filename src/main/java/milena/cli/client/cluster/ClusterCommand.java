@@ -3,6 +3,7 @@ package milena.cli.client.cluster;
 import static milena.cli.client.Results.await;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import milena.cli.client.BrokerChecks;
@@ -70,7 +71,12 @@ public final class ClusterCommand extends ClusterCommandGroup {
                       .toList(),
                   new DescribeLogDirsOptions().timeoutMs(STATE_TIMEOUT_MS))
               .descriptions();
-      Map<Integer, String> degraded = degraded();
+      List<Problem> degradations = degradations();
+      Map<Integer, String> degraded =
+          degradations.stream()
+              .collect(
+                  Collectors.toMap(
+                      Problem::node, each -> each.kind().title(), (worse, other) -> worse));
       for (Node node : BrokerChecks.byId(cluster).values()) {
         int id = node.id();
         rows.add(
@@ -86,24 +92,28 @@ public final class ClusterCommand extends ClusterCommandGroup {
       }
       String name = await(cluster.clusterId());
       show(
-          "cluster " + name + (controller < 0 ? ", no controller" : ", controller " + controller),
+          "cluster "
+              + name
+              + (controller < 0 ? ", no controller" : ", controller " + controller)
+              + degradations.stream()
+                  .filter(each -> each.kind() == Problem.Kind.PROBATION)
+                  .map(each -> "\n" + each.text())
+                  .collect(Collectors.joining()),
           rows,
           Json.object().put("cluster", name).put("controller", controller).putPOJO("nodes", rows));
     }
 
-    /** The state of each degraded or demoted broker; empty if the cluster doesn't say. */
-    private Map<Integer, String> degraded() {
+    /** The most severe comes first; empty if the cluster doesn't say. */
+    private List<Problem> degradations() {
       try (DirectBrokerClient brokers = new DirectBrokerClient(this.cluster.properties())) {
         var request =
             new DescribeLogDirsRequest.Builder(LogDirsQueries.request(TaggedField.PROBLEMS));
         var response = brokers.ask(brokers.first(), request, STATE_TIMEOUT_MS).data();
         return LogDirsQueries.problemsIn((DescribeLogDirsResponseData) response).stream()
             .filter(each -> each.kind().isDegradation())
-            .collect(
-                Collectors.toMap(
-                    Problem::node, each -> each.kind().title(), (worse, other) -> worse));
+            .toList();
       } catch (KafkaException e) {
-        return Map.of();
+        return List.of();
       }
     }
 

@@ -21,7 +21,8 @@ final class Findings {
   static final String WARNING = "warning";
 
   /**
-   * Marks findings that are not the cluster's fault. Clients must not be able to fail the check.
+   * Marks findings that are not the cluster's fault, or need no action. Clients must not be able to
+   * fail the check.
    */
   static final String NOTICE = "notice";
 
@@ -41,10 +42,8 @@ final class Findings {
 
   void add(Problem problem) {
     Problem.Kind kind = problem.kind();
-    add(
-        kind == Problem.Kind.CLIENT ? NOTICE : kind.isError() ? ERROR : WARNING,
-        kind.title(),
-        problem.text());
+    boolean isNotice = kind == Problem.Kind.CLIENT || kind == Problem.Kind.PROBATION;
+    add(isNotice ? NOTICE : kind.isError() ? ERROR : WARNING, kind.title(), problem.text());
   }
 
   /**

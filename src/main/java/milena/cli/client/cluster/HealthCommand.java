@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
       "Checks the cluster and lists its problems. Exit code 1 if it has any.",
       "Finds nodes that are down or reject each other, controllers without a majority, full"
           + " disks, partitions without a leader, with replicas out of sync or with a poor spread"
-          + " over racks, hanging transactions, and too few brokers for consumer groups. Notices name clients that keep failing, and resources"
+          + " over racks, hanging transactions, and too few brokers for consumer groups. Notices name brokers on probation, clients that keep failing, and resources"
           + " that you are not authorized to see; they don't change the exit code."
     })
 final class HealthCommand extends ClientCommand {

@@ -1,7 +1,6 @@
 package milena.node;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.InternalActorRef;
@@ -15,8 +14,10 @@ import akka.cluster.UniqueAddress;
 import akka.remote.artery.QuarantinedEvent;
 import java.lang.reflect.Field;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import milena.it.fixture.Await;
@@ -27,28 +28,41 @@ import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** A join needs every member to acknowledge the gossip, yet no member delays it for long. */
+/**
+ * Akka wants every member to acknowledge a join, yet a silent one neither delays it nor pays for
+ * it.
+ */
 @Category(Slow.class)
 @SuppressWarnings("deprecation") // MilenaClient must keep working
-public class JoinBlockersIT extends JUnitSuite {
+public class SilentMembersIT extends JUnitSuite {
 
+  /** One of the silent nodes is Akka's leader, unless the controller is. */
   @Test
-  public void aNodeThatIgnoresGossipIsRestartedAndNoOther() {
+  public void aBrokerRestartsAtItsAddressWhileAllOthersIgnoreGossip() {
     try (MilenaCluster cluster =
         MilenaCluster.builder()
             .controllers(1)
             .brokers(3)
-            .config("broker.session.timeout.ms", "3000")
+            .config(4, "milena.remote.port", "" + FreePorts.some(1).get(0))
             .start()) {
-      cluster.stopNode(4);
-      UniqueAddress stuck = runOf(cluster, 2);
-      UniqueAddress healthy = runOf(cluster, 3);
+      List<UniqueAddress> silent = List.of(runOf(cluster, 2), runOf(cluster, 3));
       ignoreGossip(systemOf(cluster, 2));
+      ignoreGossip(systemOf(cluster, 3));
+      cluster.killNode(4);
 
       cluster.startNode(4);
 
-      Await.until("node 2 has restarted", () -> !stuck.equals(runOf(cluster, 2)));
-      assertEquals(healthy, runOf(cluster, 3));
+      for (int node : List.of(2, 3)) {
+        ((InternalActorRef) Cluster.get(systemOf(cluster, node)).clusterCore()).resume(null);
+        Await.until(
+            "node " + node + " knows the new member",
+            () ->
+                Cluster.get(systemOf(cluster, node))
+                    .state()
+                    .members()
+                    .exists(each -> each.uniqueAddress().equals(runOf(cluster, 4))));
+      }
+      assertEquals(silent, List.of(runOf(cluster, 2), runOf(cluster, 3)));
     }
   }
 
@@ -64,7 +78,7 @@ public class JoinBlockersIT extends JUnitSuite {
       MilenaClient.builder().members(cluster.memberAddresses()).timeout(Await.LIMIT).join().close();
 
       UniqueAddress client = Cluster.get(system).selfUniqueAddress();
-      assertFalse(
+      assertTrue(
           Cluster.get(systemOf(cluster, 1))
               .state()
               .members()
@@ -95,12 +109,12 @@ public class JoinBlockersIT extends JUnitSuite {
       cluster.killNode(3);
       cluster.killNode(4);
 
+      Await.until("both are quarantined", () -> Set.copyOf(events).size() >= 2);
       cluster.startNode(3);
 
       // Remoting publishes an event of its own.
       Map<QuarantinedEvent, Long> counts =
           events.stream().collect(Collectors.groupingBy(event -> event, Collectors.counting()));
-      assertEquals(3, counts.size());
       assertTrue(counts.toString(), Collections.max(counts.values()) <= 2);
     }
   }

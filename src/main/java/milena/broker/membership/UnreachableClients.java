@@ -1,0 +1,125 @@
+package milena.broker.membership;
+
+import akka.actor.AbstractActorWithTimers;
+import akka.actor.ActorRef;
+import akka.actor.Props;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
+import akka.cluster.ClusterEvent.CurrentClusterState;
+import akka.cluster.Member;
+import akka.cluster.MemberStatus;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.StreamSupport;
+import milena.common.OutageLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downs the clients that have joined the Akka cluster and are unreachable, if this node is the
+ * {@link GossipHub}. They are not in the metadata, so the controller doesn't judge them. Akka
+ * doesn't gossip with a node that any member reports as unreachable, so a client that can't reach a
+ * node is downed too while another waits to join.
+ */
+public final class UnreachableClients extends AbstractActorWithTimers {
+  private static final Logger LOG = LoggerFactory.getLogger(UnreachableClients.class);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final int FAILED_CHECKS_MAX = 3;
+  private static final String CLIENT = "client";
+
+  private enum Due {
+    CHANGED,
+    CHECK
+  }
+
+  private final Cluster cluster = Cluster.get(getContext().getSystem());
+  private final GossipHub hub;
+  private final OutageLog outages;
+
+  /** Consecutive failed checks of each member. Unlike a clock, they omit this node's own pauses. */
+  private Map<Long, Integer> failedChecks = Map.of();
+
+  /** Each node runs one. */
+  public static Props props(GossipHub hub, OutageLog outages) {
+    return Props.create(UnreachableClients.class, () -> new UnreachableClients(hub, outages));
+  }
+
+  private UnreachableClients(GossipHub hub, OutageLog outages) {
+    this.hub = hub;
+    this.outages = outages;
+    ActorRef self = getSelf();
+    hub.onChange(() -> self.tell(Due.CHANGED, ActorRef.noSender()));
+    cluster.subscribe(self, ClusterEvent.initialStateAsEvents(), ClusterEvent.MemberEvent.class);
+  }
+
+  @Override
+  public Receive createReceive() {
+    return receiveBuilder()
+        .matchEquals(Due.CHECK, due -> check(cluster.state()))
+        .matchAny(change -> checkSoon())
+        .build();
+  }
+
+  @Override
+  public void postStop() {
+    cluster.unsubscribe(getSelf());
+  }
+
+  private void checkSoon() {
+    if (!getTimers().isTimerActive(Due.CHECK)) {
+      getTimers().startSingleTimer(Due.CHECK, Due.CHECK, CHECK_INTERVAL);
+    }
+  }
+
+  private void check(CurrentClusterState state) {
+    List<Member> members =
+        StreamSupport.stream(state.getMembers().spliterator(), false)
+            .filter(member -> member.status() != MemberStatus.down())
+            .toList();
+    boolean isJoinPending =
+        hub.isNodeJoining()
+            || members.stream().anyMatch(member -> member.status() == MemberStatus.joining());
+    boolean hasClients = members.stream().anyMatch(member -> member.hasRole(CLIENT));
+    if (!hub.isAt(cluster) || !hasClients) {
+      failedChecks = Map.of();
+      return;
+    }
+    List<Member> nodes =
+        members.stream()
+            .filter(member -> !member.hasRole(CLIENT) && member.status() != MemberStatus.joining())
+            .toList();
+    Map<Long, Integer> failed = new HashMap<>();
+    for (Member member : members) {
+      if (member.hasRole(CLIENT)
+          && (isUnreachable(member, state) || isJoinPending && misreports(member, nodes))) {
+        long uid = member.uniqueAddress().longUid();
+        failed.put(uid, failedChecks.getOrDefault(uid, 0) + 1);
+        if (failed.get(uid) >= FAILED_CHECKS_MAX) {
+          outages.log(
+              LOG,
+              "Removing the client at {}: it is silent, or can't reach all members",
+              ActorAddresses.nameOf(member.address()));
+          cluster.down(member.address());
+        }
+      }
+    }
+    failedChecks = failed;
+    checkSoon();
+  }
+
+  private boolean isUnreachable(Member client, CurrentClusterState state) {
+    return !isHeard(client) || state.getUnreachable().contains(client);
+  }
+
+  private boolean misreports(Member client, List<Member> nodes) {
+    var reported = cluster.readView().reachability().allUnreachableFrom(client.uniqueAddress());
+    return nodes.stream()
+        .anyMatch(node -> isHeard(node) && reported.contains(node.uniqueAddress()));
+  }
+
+  private boolean isHeard(Member member) {
+    return cluster.failureDetector().isAvailable(member.address());
+  }
+}
