@@ -14,6 +14,7 @@ import milena.metadata.Images;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
 import milena.metadata.decision.DegradationDecisions;
+import milena.metadata.decision.Diagnosis;
 import milena.metadata.decision.Diagnosis.Finding;
 import milena.metadata.decision.Diagnosis.Subject;
 import milena.metadata.decision.ElectionRules;
@@ -62,7 +63,8 @@ public class ReadinessTest extends JUnitSuite {
     var decisions = new DegradationDecisions(new ElectionRules(2, false), 3_000);
     var paused =
         new Finding(new Subject(1, Degradation.WHOLE_BROKER), Cause.PAUSES, List.of(), true);
-    image = image.applyAll(decisions.decide(image, List.of(paused), 0, 0));
+    image =
+        image.applyAll(decisions.decide(image, new Diagnosis.Result(List.of(paused), false), 0, 0));
     assertEquals(Optional.of("1 replica is not in sync yet"), readiness.obstacle(image, false, 1));
   }
 

@@ -46,7 +46,7 @@ public final class BalancerCommands {
     public Proposal<Outcome> propose(ClusterImage image, ControllerTerm term) {
       BalancerDecisions decisions = new BalancerDecisions(term.settings.elections());
       return VerifiedImage.of(image)
-          .map(verified -> decisions.step(verified, step))
+          .map(verified -> decisions.step(verified, step, term.handovers))
           .orElse(Proposal.reply(Outcome.SUCCESS));
     }
   }

@@ -27,8 +27,6 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.VerifiedImage;
-import milena.metadata.decision.ElectionDecisions.Named;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
@@ -109,8 +107,12 @@ public record BalancerDecisions(ElectionRules rules) {
     return values;
   }
 
-  /** Skips the parts of the step that are outdated or not allowed. */
-  public Proposal<Outcome> step(VerifiedImage verified, BalancerStep step) {
+  /**
+   * Skips the parts of the step that are outdated or not allowed.
+   *
+   * @param handovers gets the partitions whose moves have finished
+   */
+  public Proposal<Outcome> step(VerifiedImage verified, BalancerStep step, Handovers handovers) {
     ClusterImage image = verified.image();
     MetadataDelta delta = new MetadataDelta(image);
     BalancerState before = BalancerState.of(image);
@@ -135,7 +137,14 @@ public record BalancerDecisions(ElectionRules rules) {
     new Reassignments(rules).alter(image, wanted, true).events().forEach(delta::add);
     BalancerState begun = before.withMoves(moves);
     BalancerState after = begun.unfinishedIn(delta.image());
-    electPreferred(delta, moves.minusAll(after.moves().keySet()));
+    moves
+        .minusAll(after.moves().keySet())
+        .forEach(
+            (id, move) -> {
+              if (move.isOf(delta.image().partition(id))) {
+                handovers.returnToPreferred(id);
+              }
+            });
     removeThrottles(delta, before.throttled().minusAll(after.throttled().keySet()));
     delta.replaceConfig(HiddenConfig.BALANCER, after);
     return delta.propose(Outcome.SUCCESS);
@@ -199,19 +208,6 @@ public record BalancerDecisions(ElectionRules rules) {
       }
     }
     return Optional.of(List.copyOf(brokers));
-  }
-
-  private void electPreferred(MetadataDelta delta, Map<TopicIdPartition, Move> ended) {
-    ClusterImage image = delta.image();
-    List<Named> finished =
-        ended.keySet().stream()
-            .filter(id -> ended.get(id).isOf(image.partition(id)))
-            .map(id -> new Named(image.topic(id.topicId()).name(), id.partition()))
-            .toList();
-    new ElectionDecisions(rules)
-        .elect(image, ElectionType.PREFERRED, Optional.of(finished))
-        .events()
-        .forEach(delta::add);
   }
 
   /** A broker's rate stays if it is another one, or if another topic is still throttled. */

@@ -40,7 +40,7 @@ public final class Handovers {
   private final ElectionRules rules;
   private final boolean returnsAfterIncidents;
 
-  /** The partitions that the periodic balancing has chosen. */
+  /** The partitions that the periodic balancing or the balancer has chosen. */
   private Set<TopicIdPartition> balancing = new HashSet<>();
 
   /** The brokers that get all their leadership back as soon as they are healthy and in sync. */
@@ -77,6 +77,11 @@ public final class Handovers {
 
   public void returnTo(int broker) {
     searched = returning.add(broker) ? null : searched;
+  }
+
+  void returnToPreferred(TopicIdPartition id) {
+    balancing.add(id);
+    searched = null;
   }
 
   /**

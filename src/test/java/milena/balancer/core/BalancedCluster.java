@@ -35,13 +35,16 @@ import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
+import milena.metadata.ReleasedEpoch;
 import milena.metadata.VerifiedImage;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.decision.BrokerDecisions;
 import milena.metadata.decision.DegradationDecisions;
+import milena.metadata.decision.Diagnosis;
 import milena.metadata.decision.Diagnosis.Finding;
 import milena.metadata.decision.Diagnosis.Subject;
 import milena.metadata.decision.ElectionRules;
+import milena.metadata.decision.Handovers;
 import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
@@ -207,7 +210,8 @@ final class BalancedCluster {
     var finding = new Finding(new Subject(id, Degradation.WHOLE_BROKER), cause, List.of(), true);
     image =
         image.applyAll(
-            new DegradationDecisions(RULES, 3_000).decide(image, List.of(finding), 0, 0));
+            new DegradationDecisions(RULES, 3_000)
+                .decide(image, new Diagnosis.Result(List.of(finding), false), 0, 0));
   }
 
   void start(int id) {
@@ -279,8 +283,18 @@ final class BalancedCluster {
       ConfigChange.Op op = change.ops().get(0);
       image = image.apply(new ConfigsReplaced(change.resource(), Map.of(op.name(), op.value())));
     }
+    Handovers handovers = new Handovers(RULES, false);
     VerifiedImage.of(image)
-        .ifPresent(verified -> commit(new BalancerDecisions(RULES).step(verified, step)));
+        .ifPresent(
+            verified -> commit(new BalancerDecisions(RULES).step(verified, step, handovers)));
+    handovers.check(image);
+    for (int leader : image.brokers().keySet()) {
+      List<ReleasedEpoch> released =
+          handovers.wantedFrom(leader).stream()
+              .map(id -> new ReleasedEpoch(id, image.partition(id).leaderEpoch()))
+              .toList();
+      commit(new Proposal<>(handovers.complete(image, leader, released), true));
+    }
     step.starts().stream()
         .filter(
             each ->
