@@ -22,6 +22,7 @@ public class TaggedFieldTest extends JUnitSuite {
             "ListOffsets REMOTE_GAPS 10000",
             "Metadata RESTORE_TIME 10000",
             "Metadata ENCRYPTED_TOPIC 10001",
+            "Metadata IS_DEGRADED 10002",
             "DeleteRecords SKIP_GAP 10000",
             "OffsetCommit COPIED_OFFSETS 10000",
             "OffsetFetch MARK_COPIES 10000",

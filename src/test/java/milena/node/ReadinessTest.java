@@ -50,7 +50,7 @@ public class ReadinessTest extends JUnitSuite {
 
   @Test
   public void aDemotedBrokerIsReadyOutsideTheIsr() {
-    ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+    ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(2, 3, 1));
     var decisions = new DegradationDecisions(new ElectionRules(2, false), 3_000);
     image = Images.after(image, decisions.demote(image, 1, true, 0));
     assertEquals(List.of(2, 3), image.topic("t").partition(0).isr());
@@ -59,7 +59,7 @@ public class ReadinessTest extends JUnitSuite {
 
   @Test
   public void aDegradedBrokerIsNotReadyOutsideTheIsr() {
-    ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(1, 2, 3));
+    ClusterImage image = Images.withTopic(Images.brokers(3), "t", Images.partition(2, 3, 1));
     var decisions = new DegradationDecisions(new ElectionRules(2, false), 3_000);
     var paused =
         new Finding(new Subject(1, Degradation.WHOLE_BROKER), Cause.PAUSES, List.of(), true);

@@ -565,7 +565,7 @@ public final class Controller {
 
     @Override
     public void reject(Outcome outcome) {
-      replyTo.tell(new NodeAnnounced(outcome, FormatVersion.LATEST, 0));
+      replyTo.tell(NodeAnnounced.of(outcome, 0));
     }
 
     @Override
@@ -583,10 +583,7 @@ public final class Controller {
       term.clocks.announced(node.id(), wallMs, term.steadyMs());
       return term.liveness
           .announce(image, node, metadataVersion)
-          .map(
-              outcome ->
-                  new NodeAnnounced(
-                      outcome, FormatVersion.LATEST, term.settings.session().toMillis()));
+          .map(outcome -> NodeAnnounced.of(outcome, term.settings.session().toMillis()));
     }
   }
 
@@ -595,11 +592,17 @@ public final class Controller {
    * as when another node has its id, and POSITION_OUT_OF_RANGE that its metadata has forked; after
    * any other error the run announces itself again.
    *
+   * @param awaited always empty; release 0.6 takes null for a controller of an earlier release
    * @param metadataVersion the latest that the controller reads; 0 before release 0.7
    * @param sessionMs the controller's session timeout; 0 if unknown
    */
-  public record NodeAnnounced(Outcome outcome, int metadataVersion, long sessionMs)
-      implements CborSerializable {}
+  public record NodeAnnounced(
+      Outcome outcome, List<Integer> awaited, int metadataVersion, long sessionMs)
+      implements CborSerializable {
+    static NodeAnnounced of(Outcome outcome, long sessionMs) {
+      return new NodeAnnounced(outcome, List.of(), FormatVersion.LATEST, sessionMs);
+    }
+  }
 
   /**
    * Reports that a node may be dead, and has no reply. The controller probes the node; the gateway

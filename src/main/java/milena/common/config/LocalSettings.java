@@ -16,12 +16,12 @@ public final class LocalSettings {
   private static final Map<String, Setting> TABLE =
       Setting.table(
           Stream.of(
-              integer("milena.remote.port", 9493)
-                  .between(0, 65535)
+              integer("milena.remote.port", -1)
+                  .between(-1, 65535)
                   .doc(
                       "The Akka remoting port of a broker-only node, on the host of its"
-                          + " inter-broker listener. 0 picks a free port, and so does a node that finds the"
-                          + " default port in use. Controllers use their"
+                          + " inter-broker listener. -1 means 9493, or a free port if that one is in"
+                          + " use. 0 always picks a free port. Controllers use their"
                           + " controller listener instead."),
               text("milena.http.listener", "")
                   .doc(

@@ -17,11 +17,12 @@ import org.slf4j.LoggerFactory;
  */
 public record DefaultRemotingPort(NodeConfig config, Optional<DatagramSocket> claim)
     implements AutoCloseable {
+  static final int PORT = 9493;
+
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
   public static DefaultRemotingPort claim(NodeConfig config) {
-    if (config.broker().isController()
-        || config.local().given().containsKey(NodeConfig.REMOTE_PORT)) {
+    if (config.broker().isController() || config.local().integer(NodeConfig.REMOTE_PORT) >= 0) {
       return new DefaultRemotingPort(config, Optional.empty());
     }
     Remoting at = config.remoting();

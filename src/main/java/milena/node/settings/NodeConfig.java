@@ -79,13 +79,14 @@ public record NodeConfig(
     HttpSettings.of(local);
     boolean servesRest = broker.isBroker() && !local.text(RestSettings.LISTENER).isEmpty();
     long schemaBytes = withUnit(settings, SCHEMA_MAX_BYTES, Config::getBytes);
+    int remotePort = local.integer(REMOTE_PORT);
     return new NodeConfig(
         broker,
         local,
         settings.config(),
         InitialUsers.parse(local.text(InitialUsers.SETTING)),
         voters,
-        Remoting.of(broker, voters, local.integer(REMOTE_PORT)),
+        Remoting.of(broker, voters, remotePort < 0 ? DefaultRemotingPort.PORT : remotePort),
         servesRest ? Optional.of(RestSettings.of(broker, local)) : Optional.empty(),
         withUnit(settings, STOP_TIMEOUT, Config::getDuration),
         schemaBytes == 0 ? Runtime.getRuntime().maxMemory() / 10 : schemaBytes,
