@@ -81,19 +81,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     takesChunks = request.protocolVersion().isKeepAliveDefault();
     String line = request.method() + " " + request.uri();
     respond(ctx, request)
-        .whenComplete(
+        .exceptionally(
+            failure -> {
+              LOG.warn("{} has failed", line, failure);
+              return profile
+                  .errors()
+                  .apply(500, "The request has failed. The node's log says why.");
+            })
+        .whenCompleteAsync(
             (response, failure) -> {
-              if (failure != null) {
-                LOG.warn("{} has failed", line, failure);
+              if (failure == null) {
+                send(ctx, response);
+              } else {
+                ctx.close(); // a broken library can fail the error response too
               }
-              HttpReply sent =
-                  failure == null
-                      ? response
-                      : profile
-                          .errors()
-                          .apply(500, "The request has failed. The node's log says why.");
-              ctx.executor().execute(() -> send(ctx, sent));
-            });
+            },
+            ctx.executor());
   }
 
   private CompletionStage<HttpReply> respond(ChannelHandlerContext ctx, FullHttpRequest request) {

@@ -10,6 +10,7 @@ import static milena.common.LibraryVersions.compareMinor;
 import io.netty.util.Version;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Properties;
 import milena.common.KafkaLibrary;
 import milena.common.LibraryVersions;
@@ -70,16 +71,20 @@ public final class Libraries {
 
   /** The broker, and much of the schema registry, also run with Akka's older Jackson. */
   static void warnOfOldJackson() {
-    String jackson = jacksonVersion("core/jackson-databind");
-    if (compareMinor(jackson, COMPLETE_JACKSON) < 0) {
-      LoggerFactory.getLogger(Libraries.class)
-          .warn(
-              "The console and JSON schemas need Jackson {} or later, but this application's build"
-                  + " has chosen {}. Import io.milena:milena-bom, or pin"
-                  + " com.fasterxml.jackson:jackson-bom:{}.",
-              COMPLETE_JACKSON,
-              jackson,
-              JACKSON);
+    for (String module : List.of("jackson-core", "jackson-databind")) {
+      String version = jacksonVersion("core/" + module);
+      if (compareMinor(version, COMPLETE_JACKSON) < 0) {
+        LoggerFactory.getLogger(Libraries.class)
+            .warn(
+                "The console and the schema registry need Jackson {} or later, but this"
+                    + " application's build has chosen {} {}. Import io.milena:milena-bom, or pin"
+                    + " com.fasterxml.jackson:jackson-bom:{}.",
+                COMPLETE_JACKSON,
+                module,
+                version,
+                JACKSON);
+        return;
+      }
     }
   }
 
@@ -92,8 +97,9 @@ public final class Libraries {
             + " jackson-annotations %s, jackson-core %s, jackson-databind %s and"
             + " jackson-dataformat-cbor %s. Remove your own versions of Jackson, Akka, Netty and"
             + " Kafka, and import io.milena:milena-bom or pin com.fasterxml.jackson:jackson-bom:%s,"
-            + " %s:%s, io.netty:netty-bom:%s and org.apache.kafka:kafka-clients:%s. If the error"
-            + " names another library, pin the version that Milena's dependency tree has")
+            + " %s:%s, io.netty:netty-bom:%s and org.apache.kafka:kafka-clients:%s. Milena also"
+            + " needs Scala 2.13 and Agrona 1.17. If the error names another library, pin the"
+            + " version that Milena's dependency tree has")
         .formatted(
             jacksonVersion("core/jackson-annotations"),
             jacksonVersion("core/jackson-core"),

@@ -71,6 +71,30 @@ public class HttpServerTest extends JUnitSuite {
   }
 
   @Test
+  public void theConnectionIsClosedIfEvenTheErrorResponseFails() throws IOException {
+    HttpProfile broken =
+        new HttpProfile(
+            "broken-http",
+            1,
+            1,
+            (status, message) -> {
+              throw new NoClassDefFoundError("for the test");
+            },
+            HttpProfile.MONITORING.prepare());
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (HttpServer other =
+            HttpServer.bind(any, new HostNames(List.of()), new Proxies(List.of()), broken);
+        Socket socket = new Socket(any.getAddress(), other.address().getPort())) {
+      other.serve("/", request -> CompletableFuture.failedFuture(new IllegalStateException()));
+      socket.setSoTimeout(20_000);
+      socket
+          .getOutputStream()
+          .write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      assertEquals(-1, socket.getInputStream().read());
+    }
+  }
+
+  @Test
   public void aRequestArrivesWhole() throws Exception {
     CompletableFuture<HttpRequest> seen = new CompletableFuture<>();
     server.serve(
