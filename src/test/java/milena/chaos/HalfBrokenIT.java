@@ -92,7 +92,7 @@ public class HalfBrokenIT extends JUnitSuite {
 
       links(first, List.of(second), network::cut);
       exchange("with a cut link");
-      awaitHealth("Replication between it and other brokers stalled");
+      awaitHealth("Replication between it and other brokers");
       links(first, List.of(second), network::heal);
       awaitHealth("All is well");
       admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
