@@ -180,7 +180,7 @@ public class PowerLossTest extends JUnitSuite {
       for (Story story :
           List.of(
               TIERED, SET_ASIDE, MARKERS, IMPORTED, LEADING, FOLLOWING, SERVED, STORED, BACKED_UP,
-              COMMITTED)) {
+              COMMITTED, ALONE)) {
         prove(unproven, steps(story, 0), round);
       }
     }
