@@ -11,9 +11,11 @@ import org.apache.kafka.common.Uuid;
  *
  * @param responsive the leaders from which bytes have arrived in the last unit; null before release
  *     0.7
+ * @param idle the other leaders whose responses are not due yet; null before release 0.7
  */
-public record Complaints(List<Uuid> fullDirectories, List<Stall> stalls, List<Integer> responsive) {
-  public static final Complaints NONE = new Complaints(List.of(), List.of(), List.of());
+public record Complaints(
+    List<Uuid> fullDirectories, List<Stall> stalls, List<Integer> responsive, List<Integer> idle) {
+  public static final Complaints NONE = new Complaints(List.of(), List.of(), List.of(), List.of());
   public static final int NO_PEER = -1;
 
   /** Short sessions are meant to speed up failover, not to degrade a broker for a hiccup. */
@@ -42,6 +44,7 @@ public record Complaints(List<Uuid> fullDirectories, List<Stall> stalls, List<In
     fullDirectories = List.copyOf(fullDirectories);
     stalls = List.copyOf(stalls);
     responsive = responsive == null ? List.of() : List.copyOf(responsive);
+    idle = idle == null ? List.of() : List.copyOf(idle);
   }
 
   /** How long stalls may take in all, within twice that time, before a broker is degraded. */

@@ -44,7 +44,7 @@ public final class FormatVersion {
   /** The latest version that release 0.6 reads. Nodes that read less can't run beside this one. */
   public static final int OF_PREVIOUS_RELEASE = 11;
 
-  /** Added leaders that send a {@link ReleasedEpoch} on request, but no events. */
+  /** Added leaders that send a {@link Leadership} on request, but no events. */
   public static final int WITH_HANDOVERS = 12;
 
   /** The latest version that this release reads. */

@@ -1,83 +1,91 @@
 package milena.replication;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Lets a running leader give up one leader epoch without losing a record that it has acknowledged
- * with acks=1.
+ * Lets a running leader give up a leader epoch without losing a record that it has acknowledged
+ * with acks=1. It can {@link #release} the epoch while the whole ISR has those records. From then
+ * on it acknowledges only what the whole ISR has, so any member may replace it.
  *
- * <pre>
- *               the leader acknowledges what the ISR lacks
- *   REPLICATED -------------------------------------------> EXPOSED
- *      |    ^                                                  |
- *      |    +--------------- the ISR catches up ---------------+
- *      | release
- *      v
- *   RELEASED: the leader acknowledges only what the whole ISR has, so any member may replace it
- * </pre>
+ * <p>Under a steady load, the followers always lack some. The leader then {@linkplain #hold holds}
+ * its acknowledgements for a moment, so that they can catch up.
  *
- * <p>Under a steady load, a leader is always exposed. It then {@linkplain #hold holds} its
- * acknowledgements for a moment, so that the followers can catch up.
- *
- * <p>The replica's actor owns this object. Any thread may release it, because that actor may be
- * waiting for a hung disk.
+ * <p>Each replica has one for all its epochs. It is thread-safe, because a release must not wait
+ * for the replica's actor, which may be waiting for a hung disk.
  */
 public final class Handover {
   static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long NOT_HOLDING = Long.MAX_VALUE;
 
-  private enum State {
-    REPLICATED,
-    EXPOSED,
-    RELEASED
-  }
-
-  private final AtomicReference<State> state = new AtomicReference<>(State.EXPOSED);
-  private final int leaderEpoch;
-  private final long epochStart;
+  private int leaderEpoch = -1;
+  private int releasedEpoch = -1;
+  private long epochStart;
 
   /** Earlier leaders may have acknowledged all records before the epoch's start. */
   private long acknowledgedEnd;
+
+  /** The end of the records that the whole ISR has, as far as the actor knows. */
+  private long replicatedEnd;
+
+  private Set<Integer> inSync = Set.of();
+
+  /** The log end of each replica, including the fetches that wait for the actor. */
+  private final Map<Integer, Long> ends = new HashMap<>();
 
   private long holdUntilNanos = NOT_HOLDING;
 
   /** After a hold has failed, the next one waits until the ISR has reached this offset. */
   private long nextHoldOffset;
 
-  public Handover(int leaderEpoch, long epochStart) {
-    this.leaderEpoch = leaderEpoch;
-    this.epochStart = epochStart;
-    this.acknowledgedEnd = epochStart;
+  /** Begins an epoch at the log's end, or continues it after the log was opened again. */
+  public synchronized void begin(int leader, int epoch, long logEnd, Set<Integer> isr) {
+    inSync = isr;
+    if (epoch != leaderEpoch) {
+      leaderEpoch = epoch;
+      epochStart = logEnd;
+      acknowledgedEnd = logEnd;
+      replicatedEnd = 0;
+      holdUntilNanos = NOT_HOLDING;
+      nextHoldOffset = 0;
+      ends.clear();
+      ends.put(leader, Long.MAX_VALUE);
+    }
   }
 
-  public int leaderEpoch() {
-    return leaderEpoch;
+  public synchronized void onFollowerFetched(int epoch, int follower, long offset) {
+    if (epoch == leaderEpoch) {
+      ends.put(follower, offset);
+    }
   }
 
-  /** Returns false while the leader is exposed. A release is final. */
-  public boolean release() {
-    state.compareAndSet(State.REPLICATED, State.RELEASED);
-    return isReleased();
-  }
-
-  public boolean isReleased() {
-    return state.get() == State.RELEASED;
+  /**
+   * Returns false while a member of the ISR lacks an acknowledged record. A release is final. The
+   * epoch need not have begun.
+   */
+  public synchronized boolean release(int epoch) {
+    if (acknowledgedEnd <= replicatedEnd
+        || inSync.stream().allMatch(id -> ends.getOrDefault(id, -1L) >= acknowledgedEnd)) {
+      releasedEpoch = Math.max(releasedEpoch, epoch);
+    }
+    return epoch <= releasedEpoch || epoch < leaderEpoch;
   }
 
   /** Does nothing while a hold runs, or while the followers are too slow for one. */
-  public void hold(long replicatedEnd, long nowNanos) {
+  public synchronized void hold(long nowNanos) {
     if (holdUntilNanos == NOT_HOLDING && replicatedEnd >= nextHoldOffset) {
       holdUntilNanos = nowNanos + HOLD_NANOS;
     }
   }
 
   /** When {@link #expire} is due; Long.MAX_VALUE for never. */
-  public long deadlineNanos() {
+  public synchronized long deadlineNanos() {
     return holdUntilNanos;
   }
 
-  public void expire(long nowNanos) {
+  public synchronized void expire(long nowNanos) {
     if (nowNanos >= holdUntilNanos) {
       holdUntilNanos = NOT_HOLDING;
       nextHoldOffset = acknowledgedEnd;
@@ -88,31 +96,32 @@ public final class Handover {
    * Returns the offset below which the leader may acknowledge appends with acks=1 now.
    *
    * @param wantedEnd the end of the last such append that is written
-   * @param replicatedEnd the end of the records that the whole ISR has
+   * @param replicated the end of the records that the whole ISR has
    */
-  public long acknowledge(long wantedEnd, long replicatedEnd) {
-    boolean mayExpose = holdUntilNanos == NOT_HOLDING && wantedEnd > replicatedEnd && expose();
-    long end = mayExpose ? wantedEnd : Math.min(wantedEnd, replicatedEnd);
+  public synchronized long acknowledge(long wantedEnd, long replicated) {
+    replicatedEnd = replicated;
+    boolean mustWait = holdUntilNanos != NOT_HOLDING || leaderEpoch <= releasedEpoch;
+    long end = mustWait ? Math.min(wantedEnd, replicated) : wantedEnd;
     acknowledgedEnd = Math.max(acknowledgedEnd, end);
-    if (acknowledgedEnd > replicatedEnd) {
-      expose(); // below min.insync.replicas, a follower may join the ISR without these records
-    } else if (state.get() == State.EXPOSED) {
-      state.set(State.REPLICATED);
-    }
     return end;
   }
 
-  private boolean expose() {
-    return state.get() == State.EXPOSED || state.compareAndSet(State.REPLICATED, State.EXPOSED);
-  }
-
-  /** Whether the ISR may change so that it has the records only up to this offset. */
-  public boolean permits(long replicatedEnd) {
-    return replicatedEnd >= acknowledgedEnd || !isReleased();
+  /**
+   * Call it before each proposal, and after each change of the ISR. Below {@code
+   * min.insync.replicas}, a follower may join without the acknowledged records.
+   *
+   * @param maximal all replicas that may be in the ISR
+   * @param replicated the end of the records that all of those have
+   * @return false if a release forbids this ISR
+   */
+  public synchronized boolean onInSync(Set<Integer> maximal, long replicated) {
+    inSync = maximal;
+    replicatedEnd = replicated;
+    return replicated >= acknowledgedEnd || leaderEpoch > releasedEpoch;
   }
 
   /** The end of the records that were acknowledged with acks=1 in this epoch; -1 for none. */
-  public long acknowledgedEnd() {
+  public synchronized long acknowledgedEnd() {
     return acknowledgedEnd > epochStart ? acknowledgedEnd : -1;
   }
 }

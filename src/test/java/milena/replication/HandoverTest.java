@@ -4,48 +4,83 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.util.Set;
+import org.junit.Before;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class HandoverTest extends JUnitSuite {
-  private final Handover handover = new Handover(3, 10);
+  private static final int EPOCH = 3;
+  private final Handover handover = new Handover();
+
+  @Before
+  public void lead() {
+    handover.begin(1, EPOCH, 10, Set.of(1, 2));
+  }
+
+  @Test
+  public void fetchesThatWaitForTheActorSufficeForARelease() {
+    handover.acknowledge(20, 10);
+    handover.onFollowerFetched(EPOCH - 1, 2, 20);
+    handover.onFollowerFetched(EPOCH, 3, 20);
+    assertFalse(handover.release(EPOCH));
+    handover.onFollowerFetched(EPOCH, 2, 19);
+    assertFalse(handover.release(EPOCH));
+    handover.onFollowerFetched(EPOCH, 2, 20);
+    assertTrue(handover.release(EPOCH));
+    assertEquals(10, handover.acknowledge(30, 10));
+  }
+
+  @Test
+  public void anEpochCanBeReleasedBeforeItBeginsUnlessTheLastOneCannot() {
+    handover.acknowledge(20, 10);
+    assertFalse(handover.release(EPOCH + 1));
+    handover.acknowledge(20, 20);
+    assertTrue(handover.release(EPOCH + 1));
+    assertEquals(20, handover.acknowledge(30, 20));
+    handover.begin(1, EPOCH + 1, 30, Set.of(1, 2));
+    assertEquals(20, handover.acknowledge(40, 20));
+    handover.begin(1, EPOCH + 2, 40, Set.of(1, 2));
+    assertEquals(50, handover.acknowledge(50, 20));
+  }
 
   @Test
   public void aNewLeaderKeepsWhatItsPredecessorMayHaveAcknowledged() {
     handover.acknowledge(0, 9);
-    assertFalse(handover.release());
+    assertFalse(handover.release(EPOCH));
     handover.acknowledge(0, 10);
-    assertTrue(handover.release());
+    assertTrue(handover.release(EPOCH));
     assertEquals(-1, handover.acknowledgedEnd());
   }
 
   @Test
   public void aReleasedLeaderAcknowledgesOnlyWhatTheIsrHas() {
     assertEquals(20, handover.acknowledge(20, 10));
-    assertFalse(handover.release());
+    assertFalse(handover.release(EPOCH));
     handover.acknowledge(20, 20);
-    assertTrue(handover.release());
+    assertTrue(handover.release(EPOCH));
     assertEquals(25, handover.acknowledge(30, 25));
   }
 
   @Test
   public void aHoldLetsTheFollowersCatchUpUnderASteadyLoad() {
     handover.acknowledge(20, 10);
-    handover.hold(10, 0);
+    handover.hold(0);
     assertEquals(15, handover.acknowledge(30, 15));
-    assertFalse(handover.release());
+    assertFalse(handover.release(EPOCH));
     assertEquals(20, handover.acknowledge(40, 20));
-    assertTrue(handover.release());
+    assertTrue(handover.release(EPOCH));
   }
 
   @Test
   public void followersThatMakeNoProgressDelayTheProducersOnlyOnce() {
     handover.acknowledge(20, 10);
-    handover.hold(10, 0);
+    handover.hold(0);
     handover.expire(Handover.HOLD_NANOS);
-    handover.hold(10, Handover.HOLD_NANOS);
+    handover.hold(Handover.HOLD_NANOS);
     assertEquals(30, handover.acknowledge(30, 10));
-    handover.hold(20, Handover.HOLD_NANOS);
+    handover.acknowledge(30, 20);
+    handover.hold(Handover.HOLD_NANOS);
     assertEquals(20, handover.acknowledge(40, 20));
   }
 
@@ -53,16 +88,16 @@ public class HandoverTest extends JUnitSuite {
   public void aFollowerThatJoinsWithoutAllRecordsPreventsTheRelease() {
     handover.acknowledge(20, 20);
     handover.acknowledge(20, 10);
-    assertTrue(handover.permits(10));
-    assertFalse(handover.release());
+    assertTrue(handover.onInSync(Set.of(1, 2, 3), 10));
+    assertFalse(handover.release(EPOCH));
   }
 
   @Test
   public void afterTheReleaseSuchAFollowerMayNotJoin() {
     handover.acknowledge(20, 20);
-    assertTrue(handover.release());
+    assertTrue(handover.release(EPOCH));
     handover.acknowledge(20, 10);
-    assertFalse(handover.permits(10));
-    assertTrue(handover.permits(20));
+    assertFalse(handover.onInSync(Set.of(1, 2, 3), 10));
+    assertTrue(handover.onInSync(Set.of(1, 2, 3), 20));
   }
 }

@@ -133,10 +133,8 @@ final class BrokerProcess implements ImageSource {
     if (diskDelayMs > 0 && diskQueue.isEmpty()) {
       onDisk(() -> {});
     }
-    return new Complaints(
-        directory.space().isFull() ? List.of(directory.id()) : List.of(),
-        stalls.within(2 * world.patience.stallMs()),
-        stalls.responsiveWithin(world.patience.stallMs()));
+    return stalls.complaints(
+        directory.space().isFull() ? List.of(directory.id()) : List.of(), world.patience.stallMs());
   }
 
   /** Models {@code LinkCheck}. */

@@ -10,7 +10,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import milena.common.Outcome;
-import milena.common.TopicIdPartition;
 import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage;
@@ -19,11 +18,11 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
+import milena.metadata.Leadership;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.BrokerDecisions;
@@ -201,8 +200,8 @@ final class SimulatedController {
       long epoch,
       long applied,
       Complaints complaints,
-      List<ReleasedEpoch> released,
-      BiConsumer<Outcome, List<TopicIdPartition>> reply) {
+      List<Leadership> released,
+      BiConsumer<Outcome, List<Leadership>> reply) {
     if (image.hasBroker(id, epoch)) {
       sessions.heard(id, epoch, applied, clock.nowMs());
       diagnosis.heard(image, id, applied, complaints, clock.nowMs());

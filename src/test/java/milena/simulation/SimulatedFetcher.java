@@ -157,9 +157,11 @@ final class SimulatedFetcher {
           leader, request, new Response(view.highWatermark(), log.logStartOffset(), null, true));
       return;
     }
-    leader.tell(
-        new FollowerFetched(
-            follower.id, request.brokerEpoch(), at.leaderEpoch(), at.offset(), at.logStart()));
+    leader
+        .handle()
+        .onFollowerFetched(
+            new FollowerFetched(
+                follower.id, request.brokerEpoch(), at.leaderEpoch(), at.offset(), at.logStart()));
     if (error == Errors.NONE) {
       sendRecords(leader, request);
     } else if (at.lastEpoch() < 0 || !leader.handle().listsFirstFor(follower.id)) {

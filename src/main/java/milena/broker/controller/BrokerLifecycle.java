@@ -29,8 +29,8 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.ImageSource;
+import milena.metadata.Leadership;
 import milena.metadata.MetadataHistory;
-import milena.metadata.ReleasedEpoch;
 import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -195,7 +195,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       boolean wantsShutdown =
           phase == Phase.STOPPING
               && (!timers.isTimerActive(Due.RELEASE_OVERDUE) || setup.leaderships.releaseAll());
-      List<ReleasedEpoch> released = setup.leaderships.released();
+      List<Leadership> released = setup.leaderships.released();
       setup.state.hasReleased(!released.isEmpty());
       setup.controller.tell(
           new BrokerHeartbeat(
@@ -214,12 +214,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
 
   private Complaints complaints() {
     long unitMs = Complaints.unitMs(session.toMillis());
-    Stalls stalls = setup.state.stalls();
-    Complaints complaints =
-        new Complaints(
-            setup.fullDirectories.get(),
-            stalls.within(2 * unitMs),
-            stalls.responsiveWithin(unitMs));
+    Complaints complaints = setup.state.stalls().complaints(setup.fullDirectories.get(), unitMs);
     return complaints.equals(Complaints.NONE) ? null : complaints;
   }
 

@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import milena.broker.raft.QuorumState;
 import milena.common.CborSerializable;
 import milena.common.Outcome;
-import milena.common.TopicIdPartition;
 import milena.metadata.AlteredConfig;
 import milena.metadata.AssignedReplica;
 import milena.metadata.BrokerIdentity;
@@ -23,6 +22,7 @@ import milena.metadata.CreatedTopic;
 import milena.metadata.DirectoryHistory;
 import milena.metadata.FormatVersion;
 import milena.metadata.InSyncChange;
+import milena.metadata.Leadership;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
@@ -30,7 +30,6 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
@@ -146,7 +145,7 @@ public final class Controller {
       ActorRef<HeartbeatReply> replyTo,
       MetadataHistory applied,
       Complaints complaints,
-      List<ReleasedEpoch> released)
+      List<Leadership> released)
       implements DecidingCommand<HeartbeatReply> {
     public BrokerHeartbeat {
       released = released == null ? List.of() : List.copyOf(released);
@@ -210,7 +209,7 @@ public final class Controller {
    * @param sequence the controller's last metadata event
    * @param clusterTimeMs the result of {@code NodeClocks}
    * @param sessionMs the controller's session timeout; 0 if the heartbeat was rejected
-   * @param handovers the partitions that the broker should release; null before release 0.7
+   * @param handovers the leader epochs that the broker should release; null before release 0.7
    */
   public record HeartbeatReply(
       Outcome outcome,
@@ -220,7 +219,7 @@ public final class Controller {
       long sequence,
       long clusterTimeMs,
       long sessionMs,
-      List<TopicIdPartition> handovers)
+      List<Leadership> handovers)
       implements CborSerializable {
     public HeartbeatReply {
       handovers = handovers == null ? List.of() : List.copyOf(handovers);

@@ -214,7 +214,7 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
   }
 
   private Effect<MetadataEvent, ClusterImage> onCheckSessions(ClusterImage image) {
-    List<MetadataEvent> events = term.liveness.check(image).events();
+    List<MetadataEvent> events = term.liveness.check(image, term.handovers::onSilent).events();
     if (events.isEmpty()) {
       events = term.degradation.check(image, term.steadyMs(), term.wallMs());
     }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import milena.common.OutageLog;
 import milena.common.Outcome;
@@ -145,13 +146,20 @@ final class LivenessDecisions {
     probe(image);
   }
 
-  /** Removes the dead nodes, or fences the silent brokers. */
-  Proposal<Outcome> check(ClusterImage image) {
+  /**
+   * Removes the dead nodes, or fences the silent brokers.
+   *
+   * @param silentForLong gets the ids of the nodes that are removed only for their silence
+   */
+  Proposal<Outcome> check(ClusterImage image, IntConsumer silentForLong) {
     queued.drain(sender -> renewSession(image, sender));
     probe(image);
     List<MetadataEvent> events = new ArrayList<>();
     ClusterImage rest = image;
     for (MemberNode node : nodes.dead(image.membership(), clockMs.getAsLong())) {
+      if (nodes.isSilentForLong(node, clockMs.getAsLong())) {
+        silentForLong.accept(node.id());
+      }
       List<MetadataEvent> removal = removeNode(rest, node, "silent for too long").events();
       events.addAll(removal);
       rest = rest.applyAll(removal);

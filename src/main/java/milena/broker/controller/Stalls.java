@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import milena.metadata.Complaints;
 import milena.metadata.Complaints.Stall;
 import milena.metadata.Degradation;
@@ -78,11 +79,16 @@ public final class Stalls {
     return stalls.subList(0, Math.min(stalls.size(), REPORTED_MAX));
   }
 
-  /** The peers from which bytes have arrived within this time. */
-  public List<Integer> responsiveWithin(long windowMs) {
-    long sinceMs = clockMs.getAsLong() - windowMs;
+  public Complaints complaints(List<Uuid> fullDirectories, long unitMs) {
+    long nowMs = clockMs.getAsLong();
+    List<Integer> responsive = peers(each -> each.progressMs > nowMs - unitMs);
+    List<Integer> idle = peers(each -> each.isOnTime(nowMs) && !responsive.contains(each.peer));
+    return new Complaints(fullDirectories, within(2 * unitMs), responsive, idle);
+  }
+
+  private List<Integer> peers(Predicate<Wait> which) {
     return waits.stream()
-        .filter(each -> each.progressMs > sinceMs)
+        .filter(each -> each.cause == Cause.NETWORK && which.test(each))
         .map(each -> each.peer)
         .distinct()
         .toList();
@@ -126,6 +132,10 @@ public final class Stalls {
         record(clockMs.getAsLong());
         dueMs = NOT_WAITING;
       }
+    }
+
+    private boolean isOnTime(long nowMs) {
+      return dueMs != NOT_WAITING && dueMs > nowMs - STALL_MIN_MS;
     }
 
     private void record(long nowMs) {

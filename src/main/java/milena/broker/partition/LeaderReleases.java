@@ -6,25 +6,25 @@ import java.util.Map;
 import milena.broker.controller.Leaderships;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.TopicIdPartition;
+import milena.metadata.Leadership;
 import milena.metadata.PartitionImage;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.decision.Handovers;
 import milena.replication.Handover;
 
-/** Releases the {@link Handover}s of a broker's leaders. One actor owns this object. */
+/** Releases a broker's leader epochs: see {@link Handover}. One actor owns this object. */
 public final class LeaderReleases implements Leaderships {
   private final ReplicaHost host;
 
   /** The most recently requested one is last. */
-  private final Map<TopicIdPartition, ReleasedEpoch> released = new LinkedHashMap<>();
+  private final Map<TopicIdPartition, Leadership> released = new LinkedHashMap<>();
 
   public LeaderReleases(ReplicaHost host) {
     this.host = host;
   }
 
   @Override
-  public void release(List<TopicIdPartition> partitions) {
-    partitions.forEach(this::release);
+  public void release(List<Leadership> wanted) {
+    wanted.forEach(this::release);
   }
 
   @Override
@@ -32,32 +32,26 @@ public final class LeaderReleases implements Leaderships {
     boolean areAllReleased = true;
     for (PartitionHandle replica : host.registry().all()) {
       PartitionImage partition = host.replication().cluster().partition(replica.id());
-      if (partition != null && partition.isr().size() > 1) {
-        areAllReleased &= release(replica.id());
+      if (partition != null
+          && partition.leader() == host.brokerId()
+          && partition.isr().size() > 1) {
+        areAllReleased &= release(new Leadership(replica.id(), partition.leaderEpoch()));
       }
     }
     return areAllReleased;
   }
 
-  /** Returns false if this broker leads the partition, and can't be replaced yet. */
-  private boolean release(TopicIdPartition id) {
-    if (!(host.registry().find(id) instanceof ReplicaHandle replica) || !leads(replica)) {
+  /** Returns false if the leader can't be replaced yet. */
+  private boolean release(Leadership wanted) {
+    if (!(host.registry().find(wanted.id()) instanceof ReplicaHandle replica)) {
       return true;
-    }
-    Handover handover = replica.handover;
-    if (!handover.release()) {
+    } else if (!replica.handover.release(wanted.leaderEpoch())) {
       replica.replica().tell(Tick.HOLD);
       return false;
     }
-    released.remove(id);
-    released.put(id, new ReleasedEpoch(id, handover.leaderEpoch()));
+    released.remove(wanted.id());
+    released.put(wanted.id(), wanted);
     return true;
-  }
-
-  /** A leader whose log is closed after an error continues in its epoch. */
-  private static boolean leads(ReplicaHandle replica) {
-    return replica.handover != null
-        && replica.handover.leaderEpoch() == replica.view().leaderEpoch();
   }
 
   /**
@@ -65,15 +59,15 @@ public final class LeaderReleases implements Leaderships {
    * not wait behind them.
    */
   @Override
-  public List<ReleasedEpoch> released() {
+  public List<Leadership> released() {
     released.values().removeIf(this::hasEnded);
     return released.values().stream()
         .skip(Math.max(0, released.size() - Handovers.PER_HEARTBEAT_MAX))
         .toList();
   }
 
-  private boolean hasEnded(ReleasedEpoch epoch) {
+  private boolean hasEnded(Leadership epoch) {
     PartitionHandle replica = host.registry().find(epoch.id());
-    return replica == null || replica.view().leaderEpoch() != epoch.leaderEpoch();
+    return replica == null || replica.view().leaderEpoch() > epoch.leaderEpoch();
   }
 }

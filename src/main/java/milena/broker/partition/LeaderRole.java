@@ -143,10 +143,8 @@ final class LeaderRole extends ReplicaRole {
             lastLed);
     this.lastLed = state;
     this.counter = handle.counter();
-    if (handle.handover == null || handle.handover.leaderEpoch() != epoch) {
-      handle.handover = new Handover(epoch, end);
-    }
     this.handover = handle.handover;
+    handover.begin(host.brokerId(), epoch, end, state.inSync().maximal());
     this.pending = new PendingAppends(() -> log.get().logStartOffset(), state::hasEnoughInSync);
     this.deletions = new RecordDeletions(log, state);
     showOutOfSync();
@@ -199,6 +197,7 @@ final class LeaderRole extends ReplicaRole {
     showOutOfSync();
     int change = image.isr().size() - state.inSync().committed().size();
     state.onDecided(members(), host.nowMs());
+    updateHandover();
     if (change != 0) {
       counter.one(change < 0 ? ReplicaCount.ISR_SHRINKS : ReplicaCount.ISR_EXPANDS);
     }
@@ -461,7 +460,7 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void hold() {
-    handover.hold(state.replicatedEnd(host.nowMs()), handle.replica().nanoTime());
+    handover.hold(handle.replica().nanoTime());
     scheduleExpiry();
   }
 
@@ -517,7 +516,7 @@ final class LeaderRole extends ReplicaRole {
     if (!state.hasEnoughInSync()) {
       acknowledge(); // the high watermark stands still, and doesn't show what the ISR has
     }
-    if (proposal.isPresent() && handover.permits(state.replicatedEnd(host.nowMs()))) {
+    if (proposal.isPresent() && updateHandover()) {
       host.replication().propose(handle.id(), proposal.get(), handle.replica());
     }
     if (state.onTime(host.nowMs())) {
@@ -525,6 +524,11 @@ final class LeaderRole extends ReplicaRole {
     }
     deletions.response();
     showChecks();
+  }
+
+  /** Returns false if a release forbids the ISR that is pending. */
+  private boolean updateHandover() {
+    return handover.onInSync(state.inSync().maximal(), state.replicatedEnd(host.nowMs()));
   }
 
   /** A deletion waits for each live follower, and no message says that a broker has been fenced. */

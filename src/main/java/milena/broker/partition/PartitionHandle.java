@@ -15,6 +15,11 @@ public interface PartitionHandle {
   /** The replica's actor. */
   Recipient<PartitionReplica.Command> replica();
 
+  /** Tells this leader how far a follower has replicated; any thread. */
+  default void onFollowerFetched(PartitionReplica.FollowerFetched fetched) {
+    replica().tell(fetched);
+  }
+
   /** The newest published view; never null. */
   PartitionView view();
 

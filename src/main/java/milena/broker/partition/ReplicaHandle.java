@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
+import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.common.TopicIdPartition;
 import milena.log.LogView;
 import milena.log.PartitionLog;
@@ -57,8 +58,7 @@ final class ReplicaHandle implements PartitionHandle {
   /** When this replica last became the leader. */
   volatile long electedNanos;
 
-  /** That of the last epoch in which this replica has led; null for none. */
-  volatile Handover handover;
+  final Handover handover = new Handover();
 
   /** Records below this offset are on disk. */
   volatile long recoveryPoint;
@@ -176,6 +176,12 @@ final class ReplicaHandle implements PartitionHandle {
   @Override
   public ReplicaRuntime replica() {
     return replica;
+  }
+
+  @Override
+  public void onFollowerFetched(FollowerFetched fetched) {
+    handover.onFollowerFetched(fetched.leaderEpoch(), fetched.follower(), fetched.offset());
+    replica.tell(fetched);
   }
 
   @Override

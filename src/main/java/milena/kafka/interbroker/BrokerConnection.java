@@ -327,7 +327,9 @@ final class BrokerConnection implements FetcherConnection {
     public void channelRead(ChannelHandlerContext context, Object received) throws IOException {
       ByteBuf bytes = (ByteBuf) received;
       try {
-        progress.run();
+        if (pending != null && pending.api == ApiKeys.FETCH) {
+          progress.run(); // a login's bytes would end the time for which the leader may hold it
+        }
         if (!encrypted) {
           onBytes();
         }

@@ -76,7 +76,15 @@ final class BrokerReport {
 
   /** Whether this broker gets its fetches from that leader on time. */
   boolean vouchesFor(int leader) {
-    return complaints.responsive().contains(leader)
-        && complaints.stalls().stream().noneMatch(each -> each.peer() == leader);
+    return complaints.responsive().contains(leader) && !accuses(leader);
+  }
+
+  /** Whether its next fetch will show how that leader serves it. */
+  boolean mayVouchFor(int leader) {
+    return complaints.idle().contains(leader) && !accuses(leader);
+  }
+
+  private boolean accuses(int leader) {
+    return complaints.stalls().stream().anyMatch(each -> each.peer() == leader);
   }
 }

@@ -142,9 +142,6 @@ public final class Diagnosis {
     private void checkLinks() {
       Map<Link, Long> stalled = stalledLinks();
       Set<Link> inSync = stalled.isEmpty() ? Set.of() : inSyncLinks();
-      Set<Integer> cleared = new HashSet<>();
-      stalled.keySet().forEach(link -> cleared.add(link.leader));
-      cleared.removeIf(id -> active.values().stream().noneMatch(each -> each.vouchesFor(id)));
       while (true) {
         Map<Integer, Set<Integer>> peers = new HashMap<>();
         Set<Integer> accused = new HashSet<>();
@@ -152,7 +149,7 @@ public final class Diagnosis {
         for (Link link : stalled.keySet()) {
           peers.computeIfAbsent(link.follower, any -> new TreeSet<>()).add(link.leader);
           peers.computeIfAbsent(link.leader, any -> new TreeSet<>()).add(link.follower);
-          if (cleared.contains(link.leader)) {
+          if (isCleared(link.leader)) {
             candidates.add(link.follower);
           } else if (inSync.contains(link)) {
             candidates.add(link.follower);
@@ -180,6 +177,10 @@ public final class Diagnosis {
       }
     }
 
+    private boolean isCleared(int leader) {
+      return active.values().stream().anyMatch(each -> each.vouchesFor(leader));
+    }
+
     private boolean isDegraded(int broker) {
       return Degradation.worstOf(image, broker).stage() == Degradation.Stage.DEGRADED;
     }
@@ -199,13 +200,20 @@ public final class Diagnosis {
       return stalled;
     }
 
-    /** A leader can report a pause only afterwards, so a silent one can't be confirmed yet. */
+    /**
+     * A stall isn't confirmed while evidence is to come: a silent leader can report a pause only
+     * afterwards, and an idle follower can clear it only when its fetch is due.
+     */
     private long stalledMs(Link link) {
       BrokerReport follower = active.get(link.follower);
       BrokerReport leader = active.get(link.leader);
       long sinceMs = Math.max(windowMs, Math.max(follower.inactiveUntilMs, leader.inactiveUntilMs));
       long stalledMs = follower.stalledMs(each -> each.peer() == link.leader, sinceMs);
-      return nowMs - leader.heardMs > unitMs / 2 ? Math.min(stalledMs, unitMs / 2) : stalledMs;
+      boolean isOpen =
+          nowMs - leader.heardMs > unitMs / 2
+              || !isCleared(link.leader)
+                  && active.values().stream().anyMatch(each -> each.mayVouchFor(link.leader));
+      return isOpen ? Math.min(stalledMs, unitMs / 2) : stalledMs;
     }
 
     private Set<Link> inSyncLinks() {

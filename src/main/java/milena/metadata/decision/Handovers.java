@@ -18,9 +18,9 @@ import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Stage;
 import milena.metadata.FormatVersion;
+import milena.metadata.Leadership;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.TopicImage;
 import milena.metadata.election.Election;
 
@@ -28,8 +28,8 @@ import milena.metadata.election.Election;
  * Moves leadership away from degraded replicas, and back to preferred ones. Such a leader is
  * running, and may be the only replica with records that it has acknowledged with acks=1. So the
  * controller asks for the partition in its responses to heartbeats, and elects a successor only
- * when the leader has {@linkplain ReleasedEpoch released} its epoch. The requests are kept in
- * memory, for one controller term.
+ * when the leader has {@linkplain Leadership released} its epoch. The requests are kept in memory,
+ * for one controller term.
  */
 public final class Handovers {
   /** Keeps a heartbeat and its response below the frame size of messages between nodes. */
@@ -50,7 +50,7 @@ public final class Handovers {
   private final Map<Integer, Long> activeEpochs = new HashMap<>();
 
   /** By leader. */
-  private Map<Integer, List<TopicIdPartition>> wanted = Map.of();
+  private Map<Integer, List<Leadership>> wanted = Map.of();
 
   /** The image that {@link #wanted} was derived from; null if it is outdated. */
   private ClusterImage searched;
@@ -70,8 +70,15 @@ public final class Handovers {
     }
     boolean isBackFromSilence =
         broker.fenced() && activeEpochs.getOrDefault(broker.id(), -1L) == broker.epoch();
-    if (isBackFromSilence && returnsAfterIncidents) {
-      returnTo(broker.id());
+    if (isBackFromSilence) {
+      onSilent(broker.id());
+    }
+  }
+
+  /** Unlike a restart, a silence is an incident, even if the node is removed for it. */
+  public void onSilent(int broker) {
+    if (returnsAfterIncidents) {
+      returnTo(broker);
     }
   }
 
@@ -123,14 +130,15 @@ public final class Handovers {
     wanted.forEach(
         (leader, partitions) -> {
           if (!NodeReleases.reads(image, leader, FormatVersion.WITH_HANDOVERS)) {
-            partitions.forEach(id -> new PartitionSweep(rules, delta).one(id, Election::handOver));
+            partitions.forEach(
+                each -> new PartitionSweep(rules, delta).one(each.id(), Election::handOver));
           }
         });
     return delta.events();
   }
 
   private void search(ClusterImage image) {
-    Map<Integer, List<TopicIdPartition>> found = new TreeMap<>();
+    Map<Integer, List<Leadership>> found = new TreeMap<>();
     Set<TopicIdPartition> stillBalancing = new HashSet<>();
     Set<Integer> stillReturning = new HashSet<>();
     boolean isAnyDegraded = false;
@@ -159,7 +167,9 @@ public final class Handovers {
             }
             if (canReturn && (isReturning || balancing.contains(id))
                 || Degradation.hasBetterLeader(image, partition)) {
-              found.computeIfAbsent(partition.leader(), any -> new ArrayList<>()).add(id);
+              found
+                  .computeIfAbsent(partition.leader(), any -> new ArrayList<>())
+                  .add(new Leadership(id, partition.leaderEpoch()));
             }
           });
     }
@@ -196,9 +206,9 @@ public final class Handovers {
         && Degradation.ofReplicas(image, partition).apply(preferred).stage() == Stage.HEALTHY;
   }
 
-  /** The partitions that this broker should release. They take turns if they are too many. */
-  public List<TopicIdPartition> wantedFrom(int leader) {
-    List<TopicIdPartition> all = wanted.getOrDefault(leader, List.of());
+  /** The epochs that this broker should release. They take turns if they are too many. */
+  public List<Leadership> wantedFrom(int leader) {
+    List<Leadership> all = wanted.getOrDefault(leader, List.of());
     if (all.size() > PER_HEARTBEAT_MAX) {
       Collections.rotate(all, PER_HEARTBEAT_MAX);
     }
@@ -206,10 +216,9 @@ public final class Handovers {
   }
 
   /** Ends the released epochs, even those that are no longer wanted: a release is final. */
-  public List<MetadataEvent> complete(
-      ClusterImage image, int leader, List<ReleasedEpoch> released) {
+  public List<MetadataEvent> complete(ClusterImage image, int leader, List<Leadership> released) {
     MetadataDelta delta = new MetadataDelta(image);
-    for (ReleasedEpoch each : released) {
+    for (Leadership each : released) {
       PartitionImage partition = delta.image().partition(each.id());
       if (partition != null
           && partition.leader() == leader

@@ -133,6 +133,10 @@ public final class NodeSessions {
     return nowMs - heard.getOrDefault(node.uid(), startedMs);
   }
 
+  public boolean isSilentForLong(MemberNode node, long nowMs) {
+    return silenceMs(node, nowMs) >= deadAfterMs;
+  }
+
   /**
    * The nodes that count as dead because of their silence. The caller must remove them. After a
    * stop of all nodes, no member is left to admit the new runs, so one session suffices.
@@ -144,9 +148,7 @@ public final class NodeSessions {
             && !membership.nodes().values().stream().allMatch(hasNoSession);
     return membership.nodes().values().stream()
         .filter(
-            node ->
-                silenceMs(node, nowMs) >= deadAfterMs
-                    || isAbandoned && membership.isContactPoint(node))
+            node -> isSilentForLong(node, nowMs) || isAbandoned && membership.isContactPoint(node))
         .toList();
   }
 }

@@ -33,9 +33,9 @@ import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
+import milena.metadata.Leadership;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.VerifiedImage;
 import milena.metadata.decision.BalancerDecisions;
 import milena.metadata.decision.BrokerDecisions;
@@ -289,10 +289,7 @@ final class BalancedCluster {
             verified -> commit(new BalancerDecisions(RULES).step(verified, step, handovers)));
     handovers.check(image);
     for (int leader : image.brokers().keySet()) {
-      List<ReleasedEpoch> released =
-          handovers.wantedFrom(leader).stream()
-              .map(id -> new ReleasedEpoch(id, image.partition(id).leaderEpoch()))
-              .toList();
+      List<Leadership> released = handovers.wantedFrom(leader);
       commit(new Proposal<>(handovers.complete(image, leader, released), true));
     }
     step.starts().stream()

@@ -31,8 +31,8 @@ import milena.common.TopicIdPartition;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
+import milena.metadata.Leadership;
 import milena.metadata.PreviousStop;
-import milena.metadata.ReleasedEpoch;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -248,9 +248,10 @@ public class BrokerLifecycleTest extends JUnitSuite {
     respond(expectRegistration(), Outcome.SUCCESS, 5);
     respond(
         expectHeartbeat(),
-        new HeartbeatReply(Outcome.SUCCESS, true, false, false, 0, 0, 0, List.of(id)));
+        new HeartbeatReply(
+            Outcome.SUCCESS, true, false, false, 0, 0, 0, List.of(new Leadership(id, 0))));
     time.timePasses(Duration.ofMillis(10));
-    assertEquals(List.of(new ReleasedEpoch(id, 0)), expectHeartbeat().released());
+    assertEquals(List.of(new Leadership(id, 0)), expectHeartbeat().released());
   }
 
   @Test

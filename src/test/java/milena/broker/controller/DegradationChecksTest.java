@@ -24,7 +24,8 @@ import org.scalatestplus.junit.JUnitSuite;
 /** Health shows the stalls for which no broker is degraded, with the reason. */
 public class DegradationChecksTest extends JUnitSuite {
   private static final Complaints PAUSED_TWICE =
-      new Complaints(List.of(), List.of(pause(4_500, 2_500), pause(2_000, 0)), List.of());
+      new Complaints(
+          List.of(), List.of(pause(4_500, 2_500), pause(2_000, 0)), List.of(), List.of());
 
   private final Problems problems = new Problems(1);
   private ClusterImage image = Images.brokers(4);

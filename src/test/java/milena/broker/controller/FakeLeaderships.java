@@ -1,17 +1,16 @@
 package milena.broker.controller;
 
 import java.util.List;
-import milena.common.TopicIdPartition;
-import milena.metadata.ReleasedEpoch;
+import milena.metadata.Leadership;
 
-/** Leads every partition in epoch 0. */
+/** Releases every epoch that the controller wants. */
 final class FakeLeaderships implements Leaderships {
   volatile boolean isExposed;
-  private List<ReleasedEpoch> released = List.of();
+  private List<Leadership> released = List.of();
 
   @Override
-  public void release(List<TopicIdPartition> partitions) {
-    released = partitions.stream().map(id -> new ReleasedEpoch(id, 0)).toList();
+  public void release(List<Leadership> wanted) {
+    released = wanted;
   }
 
   @Override
@@ -20,7 +19,7 @@ final class FakeLeaderships implements Leaderships {
   }
 
   @Override
-  public List<ReleasedEpoch> released() {
+  public List<Leadership> released() {
     return released;
   }
 }

@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
   /** Shorter than the second between two announcements of a node. */
   private static final Duration SESSION = Duration.ofMillis(800);
 
+  private final List<Integer> silentForLong = new ArrayList<>();
   private final AtomicLong nowMs = new AtomicLong();
   private final QueuedHeartbeats queued = new QueuedHeartbeats();
   private final LivenessDecisions liveness =
@@ -52,7 +54,11 @@ public class LivenessDecisionsTest extends JUnitSuite {
     for (int ms = 0; ms <= 15_000; ms += 100) {
       nowMs.set(ms);
       liveness.announce(image, member, FormatVersion.LATEST);
-      boolean isRemoved = image.applyAll(liveness.check(image).events()).membership().isGone(20);
+      boolean isRemoved =
+          image
+              .applyAll(liveness.check(image, silentForLong::add).events())
+              .membership()
+              .isGone(20);
       assertEquals("after " + ms + " ms", ms == 15_000, isRemoved);
     }
   }
@@ -67,7 +73,11 @@ public class LivenessDecisionsTest extends JUnitSuite {
       if (ms <= 20_000) {
         queued.arrived(new Controller.AnnounceNode(node, 0, null, 0, null, null, 0, null));
       }
-      assertEquals("after " + ms + " ms", ms < 35_000, liveness.check(image).events().isEmpty());
+      assertEquals(
+          "after " + ms + " ms",
+          ms < 35_000,
+          liveness.check(image, silentForLong::add).events().isEmpty());
+      assertEquals(ms < 35_000 ? List.of() : List.of(1), silentForLong);
     }
   }
 
@@ -82,7 +92,10 @@ public class LivenessDecisionsTest extends JUnitSuite {
       queued.arrived(
           new Controller.BrokerHeartbeat(
               1, sentEpoch, 0, false, false, List.of(), null, null, null, null));
-      assertEquals("after " + ms + " ms", ms < 4_800, liveness.check(image).events().isEmpty());
+      assertEquals(
+          "after " + ms + " ms",
+          ms < 4_800,
+          liveness.check(image, silentForLong::add).events().isEmpty());
     }
   }
 
@@ -105,7 +118,8 @@ public class LivenessDecisionsTest extends JUnitSuite {
       if (ms % 500 == 0) {
         liveness.announce(image, waiting, FormatVersion.LATEST);
       }
-      assertEquals("after " + ms + " ms", List.of(), liveness.check(image).events());
+      assertEquals(
+          "after " + ms + " ms", List.of(), liveness.check(image, silentForLong::add).events());
     }
   }
 
@@ -129,7 +143,8 @@ public class LivenessDecisionsTest extends JUnitSuite {
     for (int ms = 0; ms <= 60_000; ms += 100) {
       nowMs.set(ms);
       heartbeat(image, 1);
-      assertEquals("after " + ms + " ms", List.of(), liveness.check(image).events());
+      assertEquals(
+          "after " + ms + " ms", List.of(), liveness.check(image, silentForLong::add).events());
     }
   }
 
@@ -138,7 +153,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
     ClusterImage image = Images.brokers(1);
     for (int check = 0; check < 7; check++) {
       nowMs.addAndGet(SESSION.toMillis() / 2);
-      assertEquals("check " + check, List.of(), liveness.check(image).events());
+      assertEquals("check " + check, List.of(), liveness.check(image, silentForLong::add).events());
     }
   }
 
@@ -153,7 +168,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
     ClusterImage image = Images.brokers(3);
     long beganMs = nowMs.get();
     IntStream.rangeClosed(1, 3).forEach(broker -> heartbeat(image, broker));
-    while (liveness.check(image).events().isEmpty()) {
+    while (liveness.check(image, silentForLong::add).events().isEmpty()) {
       nowMs.addAndGet(50);
       IntStream.of(live).forEach(broker -> heartbeat(image, broker));
     }

@@ -42,6 +42,7 @@ import milena.metadata.Degradation;
 import milena.metadata.DelegationToken;
 import milena.metadata.DirectoryHistory;
 import milena.metadata.InSyncChange;
+import milena.metadata.Leadership;
 import milena.metadata.MemberNode;
 import milena.metadata.MetadataHistory;
 import milena.metadata.MirrorOptions;
@@ -50,7 +51,6 @@ import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
 import milena.metadata.PromotionOffsets;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.ScramKeys;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
@@ -205,14 +205,22 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             new Complaints(
                 List.of(ID),
                 List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1, true)),
-                List.of(3)),
-            List.of(new ReleasedEpoch(new TopicIdPartition(ID, 0), 3))),
+                List.of(3),
+                List.of(4)),
+            List.of(new Leadership(new TopicIdPartition(ID, 0), 3))),
         new ClusterCommands.Demote(1, true, ref(ClusterCommands.Demoted.class)),
         new ClusterCommands.Demoted(FAILED, 7),
         new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),
         new ClusterCommands.RollbackAccepted(FAILED),
         new Controller.HeartbeatReply(
-            FAILED, true, false, true, 7, 0, 3_000, List.of(new TopicIdPartition(ID, 0))),
+            FAILED,
+            true,
+            false,
+            true,
+            7,
+            0,
+            3_000,
+            List.of(new Leadership(new TopicIdPartition(ID, 0), 3))),
         new Controller.CreateTopics(
             List.of(placed, byHand), true, ref(Controller.TopicsCreated.class)),
         new Controller.TopicsCreated(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,6 +69,9 @@ public class DegradationIT extends JUnitSuite {
       cluster.write(topic, "meanwhile");
     }
     assertEquals(3, partition("new").leader().id());
+    StockTool early = cluster.run("cluster promote 2");
+    assertEquals(early.output(), 1, early.exitCode());
+    assertTrue(early.errors(), early.errors().contains("degraded again. Its disk was full"));
 
     Files.delete(disk.resolve("other"));
     for (String topic : List.of("led", "followed", "new")) {
@@ -134,6 +138,37 @@ public class DegradationIT extends JUnitSuite {
     }
     awaitIsr("led", 1, 2, 3);
     cluster.awaitHealth("All is well");
+  }
+
+  /** The leader's actor waits for the disk, and doesn't see the followers' last fetches. */
+  @Test
+  public void aHungLeaderGivesWayUnderALoadWithAcksOne() throws Exception {
+    Path hung = freezableDisk();
+    start(
+        MilenaCluster.builder()
+            .nodes(1)
+            .brokers(2)
+            .config(2, "log.dirs", folder.newFolder("metadata") + "," + hung.resolve("data")));
+    createIn(hung.resolve("data"), "led", List.of(2, 1, 3), TWO_IN_SYNC);
+    Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+    try (var producer = cluster.producer(Map.of("acks", "1", "batch.size", "0"))) {
+      for (int i = 0; i < 20_000; i++) {
+        String value = "" + i;
+        producer.send(
+            new ProducerRecord<>("led", value),
+            (sent, failure) -> acknowledged.add(failure == null ? value : "failed: " + failure));
+      }
+      assertTrue(succeeds("fsfreeze", "-f", hung));
+      try {
+        Await.until("another broker leads", () -> partition("led").leader().id() != 2);
+        producer.flush();
+        cluster.write("led", "last");
+        acknowledged.removeAll(Set.copyOf(cluster.readUpTo("led", "last")));
+        assertEquals(Set.of(), acknowledged);
+      } finally {
+        succeeds("fsfreeze", "-u", hung);
+      }
+    }
   }
 
   @Test

@@ -54,6 +54,7 @@ public class SecureConnectionTest extends JUnitSuite {
   private static ListenerSettings settings;
 
   private final LocalTopics topics = new LocalTopics();
+  private final AtomicInteger reads = new AtomicInteger();
   private KafkaServer server;
   private BrokerConnections connections;
 
@@ -108,7 +109,10 @@ public class SecureConnectionTest extends JUnitSuite {
     topic.partitions().add(new FetchPartition().setPartition(0).setPartitionMaxBytes(1 << 20));
     FetchRequestData request = new FetchRequestData().setMinBytes(1).setTopics(List.of(topic));
     var response =
-        connection.fetch(request, () -> {}).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        connection
+            .fetch(request, reads::incrementAndGet)
+            .toCompletableFuture()
+            .get(10, TimeUnit.SECONDS);
     return response.response().responses().get(0).partitions().get(0);
   }
 
@@ -131,6 +135,14 @@ public class SecureConnectionTest extends JUnitSuite {
       assertTrue(fetch(connection).records().sizeInBytes() > 200_000);
       stop();
     }
+  }
+
+  @Test
+  public void onlyTheBytesOfAFetchResponseAreProgress() throws Exception {
+    start(settings.of("SASL_PLAINTEXT"), settings.of("SASL_PLAINTEXT"));
+    topics.host("t", 0);
+    fetch(connection("127.0.0.1"));
+    assertEquals(1, reads.get());
   }
 
   @Test

@@ -27,8 +27,8 @@ import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
+import milena.metadata.Leadership;
 import milena.metadata.PartitionImage;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.TopicEvent.PartitionChanged;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
@@ -53,6 +53,9 @@ public class DegradationTest extends JUnitSuite {
 
   /** The leaders from which each broker gets bytes. */
   private final Map<Integer, List<Integer>> served = new HashMap<>();
+
+  /** Those whose responses are not due yet. */
+  private final Map<Integer, List<Integer>> idle = new HashMap<>();
 
   private Set<Integer> full = Set.of();
   private long nowMs;
@@ -177,6 +180,18 @@ public class DegradationTest extends JUnitSuite {
     pass(30_000);
     assertEquals(Map.of(3, Cause.NETWORK, 4, Cause.NETWORK), degraded());
     assertEquals(0, partition().leaderEpoch());
+  }
+
+  @Test
+  public void aLeaderIsNotBlamedBeforeTheFetchOfItsIdleFollowerIsDue() {
+    idle.put(1, List.of(2));
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(4_500);
+    assertEquals(Map.of(), degraded());
+    idle.clear();
+    served.put(1, List.of(2));
+    pass(STEP_MS);
+    assertEquals(Map.of(3, Cause.NETWORK), degraded());
   }
 
   @Test
@@ -488,7 +503,7 @@ public class DegradationTest extends JUnitSuite {
     handovers.check(image);
     int leader = partition().leader();
     if (!handovers.wantedFrom(leader).isEmpty()) {
-      var released = List.of(new ReleasedEpoch(id(), partition().leaderEpoch()));
+      var released = List.of(new Leadership(id(), partition().leaderEpoch()));
       image = image.applyAll(handovers.complete(image, leader, released));
     }
   }
@@ -512,7 +527,8 @@ public class DegradationTest extends JUnitSuite {
                         nowMs - each.toMs,
                         each.cause == Cause.DISK_SLOW))
             .toList(),
-        served.getOrDefault(broker, List.of()));
+        served.getOrDefault(broker, List.of()),
+        idle.getOrDefault(broker, List.of()));
   }
 
   private Map<Integer, Cause> degraded() {

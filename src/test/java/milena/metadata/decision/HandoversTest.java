@@ -11,9 +11,9 @@ import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.Images;
+import milena.metadata.Leadership;
 import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
-import milena.metadata.ReleasedEpoch;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.NodeSessions.Claim;
@@ -44,15 +44,15 @@ public class HandoversTest extends JUnitSuite {
   @Test
   public void aReleaseCountsOnlyForItsEpochAndItsLeader() {
     image = image.apply(new PartitionChanged(FIRST, partition().withLeaderEpoch(1)));
-    assertEquals(List.of(), handovers.complete(image, 1, List.of(new ReleasedEpoch(FIRST, 0))));
-    assertEquals(List.of(), handovers.complete(image, 2, List.of(new ReleasedEpoch(FIRST, 1))));
+    assertEquals(List.of(), handovers.complete(image, 1, List.of(new Leadership(FIRST, 0))));
+    assertEquals(List.of(), handovers.complete(image, 2, List.of(new Leadership(FIRST, 1))));
   }
 
   /** Otherwise its writes with acks=1 would wait for the followers from then on. */
   @Test
-  public void aReleasedEpochEndsEvenWithoutASuccessor() {
+  public void aLeadershipEndsEvenWithoutASuccessor() {
     image = cluster(List.of(Images.partition(1)));
-    image = image.applyAll(handovers.complete(image, 1, List.of(new ReleasedEpoch(FIRST, 0))));
+    image = image.applyAll(handovers.complete(image, 1, List.of(new Leadership(FIRST, 0))));
     assertEquals(1, partition().leader());
     assertEquals(1, partition().leaderEpoch());
   }
@@ -133,15 +133,12 @@ public class HandoversTest extends JUnitSuite {
 
   private List<TopicIdPartition> wantedFrom(int leader) {
     image = image.applyAll(handovers.check(image));
-    return handovers.wantedFrom(leader);
+    return handovers.wantedFrom(leader).stream().map(Leadership::id).toList();
   }
 
   private void release(int leader) {
-    List<ReleasedEpoch> released =
-        wantedFrom(leader).stream()
-            .map(id -> new ReleasedEpoch(id, image.partition(id).leaderEpoch()))
-            .toList();
-    image = image.applyAll(handovers.complete(image, leader, released));
+    wantedFrom(leader);
+    image = image.applyAll(handovers.complete(image, leader, handovers.wantedFrom(leader)));
   }
 
   private PartitionImage partition() {

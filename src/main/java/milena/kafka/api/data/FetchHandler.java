@@ -153,15 +153,13 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
               && offset <= view.log().logEndOffset()
               && !position.diverges(position.epochEnd(view));
       if (agrees) {
-        handle
-            .replica()
-            .tell(
-                new FollowerFetched(
-                    params.client().followerId(),
-                    brokerEpoch,
-                    position.currentLeaderEpoch(),
-                    offset,
-                    position.followerLogStart()));
+        handle.onFollowerFetched(
+            new FollowerFetched(
+                params.client().followerId(),
+                brokerEpoch,
+                position.currentLeaderEpoch(),
+                offset,
+                position.followerLogStart()));
       }
     }
   }

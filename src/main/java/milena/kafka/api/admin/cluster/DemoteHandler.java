@@ -41,14 +41,34 @@ record DemoteHandler(ApiParts parts, AlterPartitionReassignmentsHandler reassign
               Predicate<ClusterImage> isApplied = image -> image.lastSequence() >= reply.sequence();
               Predicate<ClusterImage> isDone =
                   isApplied.and(
-                      image -> !reply.outcome().ok() || hasMoved(image, broker, isDemoted));
+                      image ->
+                          !outcomeIn(image, reply, broker, isDemoted).ok()
+                              || hasMoved(image, broker, isDemoted));
               return parts
                   .waits()
                   .until(isDone, Math.min(HANDOVER_TIMEOUT_MS, timeoutMs / 2))
                   .thenCompose(moved -> parts.waits().until(isApplied, timeoutMs / 2))
                   .thenApplyAsync(
-                      image -> respond(reply.outcome(), image, broker), parts.blocking());
+                      image ->
+                          respond(
+                              image == null
+                                  ? reply.outcome()
+                                  : outcomeIn(image, reply, broker, isDemoted),
+                              image,
+                              broker),
+                      parts.blocking());
             });
+  }
+
+  private static Outcome outcomeIn(
+      ClusterImage image, Demoted reply, int broker, boolean isDemoted) {
+    Degradation now = Degradation.worstOf(image, broker);
+    return reply.outcome().ok() && !isDemoted && now.stage() == Degradation.Stage.DEGRADED
+        ? Outcome.of(
+            Errors.REPLICA_NOT_AVAILABLE,
+            "Broker %d was promoted, but is degraded again. %s"
+                .formatted(broker, now.cause().advice(broker, now.peers())))
+        : reply.outcome();
   }
 
   private static boolean hasMoved(ClusterImage image, int broker, boolean isDemoted) {
