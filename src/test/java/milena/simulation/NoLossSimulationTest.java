@@ -49,12 +49,27 @@ public class NoLossSimulationTest extends JUnitSuite {
         trial -> {
           trial.disturb();
           LastingFault fault = trial.any(LastingFault.values());
-          Runnable repair = fault.inject(trial.world, trial.world.anyBroker());
+          boolean hitsLeader = trial.partition().hasLeader() && trial.world.random().nextBoolean();
+          SimulatedBroker victim =
+              hitsLeader ? trial.world.broker(trial.partition().leader()) : trial.world.anyBroker();
+          Runnable repair = fault.inject(trial.world, victim);
           trial.burst();
           trial.pass(3_000 + trial.world.random().nextInt(20_000));
           repair.run();
           trial.settle();
         });
+  }
+
+  @Test
+  public void aDegradedLeaderKeepsThePartitionWhileOnlyItHasAcknowledgedRecords() {
+    try (Trial trial = new Trial(seeds.seed(), 3, 2)) {
+      Runnable repair = LastingFault.CUT_FROM_BROKERS.inject(trial.world, trial.world.broker(1));
+      trial.burst();
+      trial.pass(20_000);
+      assertEquals(Set.of(1), trial.degraded);
+      repair.run();
+      assertEquals(0, trial.settle());
+    }
   }
 
   @Test
