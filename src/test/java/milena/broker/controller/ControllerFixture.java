@@ -49,8 +49,6 @@ public abstract class ControllerFixture extends JUnitSuite {
   final AtomicLong nowMs = new AtomicLong();
   final ControllerCounts counts = new ControllerCounts();
 
-  /** The result of probing any node. */
-
   /** What a broker announces when it registers. */
   Map<String, String> missingLibraries = Map.of();
 
