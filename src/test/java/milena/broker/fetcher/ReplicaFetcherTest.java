@@ -371,13 +371,13 @@ public class ReplicaFetcherTest extends JUnitSuite {
       nowMs.addAndGet(200);
     }
     assertEquals(List.of(), stalls.within(Long.MAX_VALUE));
-    assertEquals(List.of(LEADER), stalls.responsiveWithin(1_000));
+    assertEquals(List.of(LEADER), stalls.complaints(List.of(), 1_000).responsive());
 
     nowMs.addAndGet(800);
     assertEquals(
         List.of(new Stall(Cause.NETWORK, LEADER, Uuid.ZERO_UUID, 1_000, -1, false)),
         stalls.within(0));
-    assertEquals(List.of(), stalls.responsiveWithin(1_000));
+    assertEquals(List.of(), stalls.complaints(List.of(), 1_000).responsive());
   }
 
   @Test
