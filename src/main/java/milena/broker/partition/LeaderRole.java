@@ -274,6 +274,9 @@ final class LeaderRole extends ReplicaRole {
 
   @Override
   void append(Append append) throws IOException {
+    if (append.acks() == 1 && host.settings().hasLapsed(host.nowMs())) {
+      hold(); // after a pause, it takes a moment to learn of a successor
+    }
     stageOrReject(append.acks() == 1 && needsFollowers() ? append.withAcksAll() : append);
     if (stagedBytes >= WRITE_AT_BYTES || append.origin() instanceof AppendOrigin.Mirror) {
       write();

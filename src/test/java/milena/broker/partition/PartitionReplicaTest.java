@@ -48,6 +48,7 @@ import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
 import milena.replication.FollowerPosition;
 import milena.replication.FollowerState;
+import milena.replication.SettingsLease;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -87,6 +88,21 @@ public class PartitionReplicaTest extends ReplicaFixture {
     leader.tell(become(Replicas.image(1, 2, 2, both, 2), DEFAULT));
 
     assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, response.await().error());
+  }
+
+  /** It may have been paused and replaced, or only the controllers and a follower are down. */
+  @Test
+  public void aLeaderWithoutALeaseWaitsAMomentForItsFollowersButThenAcknowledges() {
+    SettingsLease lease = new SettingsLease();
+    lease.onHeartbeat(node.nowMs.get(), 0, 0, 3_000);
+    node.host.settings().confirmBy(lease);
+    ActorRef<Command> leader = node.spawn(0);
+    leader.tell(become(Replicas.image(0, 0, 1, 1, 2), DEFAULT));
+    node.nowMs.addAndGet(4_000);
+
+    long beganNanos = System.nanoTime();
+    assertEquals(Errors.NONE, node.append(leader, 1, node.batch("a")).await().error());
+    assertTrue(System.nanoTime() - beganNanos >= Duration.ofSeconds(1).toNanos());
   }
 
   @Test

@@ -97,7 +97,7 @@ public final class ClusterCommand extends ClusterCommandGroup {
               + (controller < 0 ? ", no controller" : ", controller " + controller)
               + degradations.stream()
                   .filter(each -> each.kind() == Problem.Kind.PROBATION)
-                  .map(each -> "\n" + each.text())
+                  .map(each -> ". " + each.text().replaceFirst("\\.$", ""))
                   .collect(Collectors.joining()),
           rows,
           Json.object().put("cluster", name).put("controller", controller).putPOJO("nodes", rows));
