@@ -1,10 +1,6 @@
 package milena.broker.membership;
 
-import akka.actor.AbstractActorWithTimers;
-import akka.actor.ActorRef;
 import akka.actor.Props;
-import akka.cluster.Cluster;
-import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Gossip;
 import akka.cluster.GossipEnvelope;
@@ -30,17 +26,10 @@ import scala.jdk.javaapi.CollectionConverters;
  * <p>The gossip is internal to the Akka version that Milena is built with; a test checks that this
  * works.
  */
-public final class OverdueJoins extends AbstractActorWithTimers {
+public final class OverdueJoins extends HubCheck {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
-  private enum Due {
-    CHANGED,
-    CHECK
-  }
-
-  private final Cluster cluster = Cluster.get(getContext().getSystem());
   private final UniqueAddress self = cluster.selfUniqueAddress();
-  private final GossipHub hub;
 
   /** The members that were joining or down at the last check. */
   private Set<Member> waiting = Set.of();
@@ -54,34 +43,20 @@ public final class OverdueJoins extends AbstractActorWithTimers {
   }
 
   private OverdueJoins(GossipHub hub) {
-    this.hub = hub;
-    ActorRef here = getSelf();
-    hub.onChange(() -> here.tell(Due.CHANGED, ActorRef.noSender()));
-    cluster.subscribe(here, ClusterEvent.initialStateAsEvents(), ClusterEvent.MemberEvent.class);
+    super(hub, CHECK_INTERVAL);
   }
 
   @Override
   public Receive createReceive() {
     return receiveBuilder()
-        .matchEquals(Due.CHECK, due -> check(cluster.state()))
         .match(GossipEnvelope.class, this::complete)
-        .matchAny(change -> checkSoon())
-        .build();
-  }
-
-  @Override
-  public void postStop() {
-    cluster.unsubscribe(getSelf());
-  }
-
-  private void checkSoon() {
-    if (!getTimers().isTimerActive(Due.CHECK)) {
-      getTimers().startSingleTimer(Due.CHECK, Due.CHECK, CHECK_INTERVAL);
-    }
+        .build()
+        .orElse(super.createReceive());
   }
 
   /** A controller that is joining itself may use any member, and its stand-in may be silent. */
-  private void check(CurrentClusterState state) {
+  @Override
+  boolean check(CurrentClusterState state) {
     List<Member> others =
         CollectionConverters.asJava(state.members()).stream()
             .filter(member -> !member.uniqueAddress().equals(self))
@@ -90,7 +65,7 @@ public final class OverdueJoins extends AbstractActorWithTimers {
     boolean isUp = cluster.selfMember().status() == MemberStatus.up();
     if (!isAwaited || !isUp || !hub.isAt(cluster) && !hub.isControllerJoining()) {
       waiting = Set.of();
-      return;
+      return false;
     }
     overdue = new HashSet<>(waiting);
     waiting = Set.copyOf(others.stream().filter(each -> isJoining(each) || isDown(each)).toList());
@@ -108,7 +83,7 @@ public final class OverdueJoins extends AbstractActorWithTimers {
                       new byte[0]))
           .ifPresent(this::tellAkka);
     }
-    checkSoon();
+    return true;
   }
 
   private void complete(GossipEnvelope current) {

@@ -1,10 +1,6 @@
 package milena.broker.membership;
 
-import akka.actor.AbstractActorWithTimers;
-import akka.actor.ActorRef;
 import akka.actor.Props;
-import akka.cluster.Cluster;
-import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -23,19 +19,12 @@ import org.slf4j.LoggerFactory;
  * doesn't gossip with a node that any member reports as unreachable, so a client that can't reach a
  * node is downed too while another waits to join.
  */
-public final class UnreachableClients extends AbstractActorWithTimers {
+public final class UnreachableClients extends HubCheck {
   private static final Logger LOG = LoggerFactory.getLogger(UnreachableClients.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final int FAILED_CHECKS_MAX = 3;
   private static final String CLIENT = "client";
 
-  private enum Due {
-    CHANGED,
-    CHECK
-  }
-
-  private final Cluster cluster = Cluster.get(getContext().getSystem());
-  private final GossipHub hub;
   private final OutageLog outages;
 
   /** Consecutive failed checks of each member. Unlike a clock, they omit this node's own pauses. */
@@ -47,33 +36,12 @@ public final class UnreachableClients extends AbstractActorWithTimers {
   }
 
   private UnreachableClients(GossipHub hub, OutageLog outages) {
-    this.hub = hub;
+    super(hub, CHECK_INTERVAL);
     this.outages = outages;
-    ActorRef self = getSelf();
-    hub.onChange(() -> self.tell(Due.CHANGED, ActorRef.noSender()));
-    cluster.subscribe(self, ClusterEvent.initialStateAsEvents(), ClusterEvent.MemberEvent.class);
   }
 
   @Override
-  public Receive createReceive() {
-    return receiveBuilder()
-        .matchEquals(Due.CHECK, due -> check(cluster.state()))
-        .matchAny(change -> checkSoon())
-        .build();
-  }
-
-  @Override
-  public void postStop() {
-    cluster.unsubscribe(getSelf());
-  }
-
-  private void checkSoon() {
-    if (!getTimers().isTimerActive(Due.CHECK)) {
-      getTimers().startSingleTimer(Due.CHECK, Due.CHECK, CHECK_INTERVAL);
-    }
-  }
-
-  private void check(CurrentClusterState state) {
+  boolean check(CurrentClusterState state) {
     List<Member> members =
         StreamSupport.stream(state.getMembers().spliterator(), false)
             .filter(member -> member.status() != MemberStatus.down())
@@ -84,7 +52,7 @@ public final class UnreachableClients extends AbstractActorWithTimers {
     boolean hasClients = members.stream().anyMatch(member -> member.hasRole(CLIENT));
     if (!hub.isAt(cluster) || !hasClients) {
       failedChecks = Map.of();
-      return;
+      return false;
     }
     List<Member> nodes =
         members.stream()
@@ -106,7 +74,7 @@ public final class UnreachableClients extends AbstractActorWithTimers {
       }
     }
     failedChecks = failed;
-    checkSoon();
+    return true;
   }
 
   private boolean isUnreachable(Member client, CurrentClusterState state) {
