@@ -1,7 +1,9 @@
 package milena.replication;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -66,11 +68,33 @@ public final class Handover {
    * epoch need not have begun.
    */
   public synchronized boolean release(int epoch) {
-    if (acknowledgedEnd <= replicatedEnd
-        || inSync.stream().allMatch(id -> ends.getOrDefault(id, -1L) >= acknowledgedEnd)) {
-      releasedEpoch = Math.max(releasedEpoch, epoch);
+    if (isReplicated()) {
+      surrender(epoch);
     }
     return epoch <= releasedEpoch || epoch < leaderEpoch;
+  }
+
+  /** Releases the epoch even if a member of the ISR lacks acknowledged records. */
+  public synchronized void surrender(int epoch) {
+    releasedEpoch = Math.max(releasedEpoch, epoch);
+  }
+
+  /** The follower that must lead next; empty if any member of the ISR will do. */
+  public synchronized Optional<Integer> successor() {
+    return isReplicated()
+        ? Optional.empty()
+        : inSync.stream()
+            .filter(id -> endOf(id) < Long.MAX_VALUE)
+            .max(Comparator.comparingLong(this::endOf));
+  }
+
+  private boolean isReplicated() {
+    return acknowledgedEnd <= replicatedEnd
+        || inSync.stream().allMatch(id -> endOf(id) >= acknowledgedEnd);
+  }
+
+  private long endOf(int replica) {
+    return ends.getOrDefault(replica, -1L);
   }
 
   /** Does nothing while a hold runs, or while the followers are too slow for one. */

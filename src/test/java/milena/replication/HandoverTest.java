@@ -4,6 +4,7 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import java.util.Optional;
 import java.util.Set;
 import org.junit.Before;
 import org.junit.Test;
@@ -99,5 +100,20 @@ public class HandoverTest extends JUnitSuite {
     handover.acknowledge(20, 10);
     assertFalse(handover.onInSync(Set.of(1, 2, 3), 10));
     assertTrue(handover.onInSync(Set.of(1, 2, 3), 20));
+  }
+
+  @Test
+  public void aLeaderThatCannotWaitNamesTheFollowerWithTheMostRecords() {
+    handover.onInSync(Set.of(1, 2, 3), 10);
+    handover.acknowledge(30, 10);
+    handover.onFollowerFetched(EPOCH, 2, 12);
+    handover.onFollowerFetched(EPOCH, 3, 30);
+    handover.onFollowerFetched(EPOCH, 4, 31);
+    handover.surrender(EPOCH);
+    assertTrue(handover.release(EPOCH));
+    assertEquals(Optional.of(3), handover.successor());
+    assertEquals(12, handover.acknowledge(40, 12));
+    handover.onFollowerFetched(EPOCH, 2, 30);
+    assertEquals(Optional.empty(), handover.successor());
   }
 }

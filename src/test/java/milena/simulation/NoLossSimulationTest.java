@@ -4,10 +4,13 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -15,6 +18,7 @@ import java.util.stream.IntStream;
 import milena.common.Problem;
 import milena.metadata.BrokerImage;
 import milena.metadata.Degradation;
+import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.testing.Cases;
 import milena.testing.SeedRule;
@@ -99,6 +103,18 @@ public class NoLossSimulationTest extends JUnitSuite {
     }
   }
 
+  @Test
+  public void aReassignmentCostsNoRecord() {
+    inWorlds(
+        trial -> {
+          Disturbance.NARROW_LINKS.happen(trial.world, trial::burst, trial::pass);
+          List<Integer> brokers = new ArrayList<>(trial.partition().replicas());
+          Collections.shuffle(brokers, trial.world.random());
+          trial.reassign(brokers.subList(0, 2));
+          assertEquals(0, trial.settle());
+        });
+  }
+
   /** It is out of the ISR, and its last offset equals the high watermark, which stands still. */
   @Test
   public void aFollowerThatCannotFetchLeavesTheIsrOnce() {
@@ -163,6 +179,11 @@ public class NoLossSimulationTest extends JUnitSuite {
       pass(8_000 + world.random().nextInt(5_000));
     }
 
+    void reassign(List<Integer> brokers) {
+      NewReplicas move = new NewReplicas("t", 0, Optional.of(List.copyOf(brokers)));
+      world.quorum.controllers().forEach(each -> each.reassign(move));
+    }
+
     void burst() {
       IntStream.range(0, 100).forEach(any -> produce());
     }
@@ -202,9 +223,7 @@ public class NoLossSimulationTest extends JUnitSuite {
       do {
         pass(2_000);
         assertTrue("ImageConverges: " + partition(), world.nowMs() < deadlineMs);
-      } while (partition().isr().size() < world.brokers().size()
-          || world.replicas(0).stream().map(each -> each.log().logEndOffset()).distinct().count()
-              > 1);
+      } while (!hasConverged());
       ReplicaDriver leader = world.replica(partition().leader(), 0);
       List<Entry> lost = acknowledged.keySet().stream().filter(each -> !leader.has(each)).toList();
       for (Entry entry : lost) {
@@ -219,6 +238,17 @@ public class NoLossSimulationTest extends JUnitSuite {
                 .anyMatch(each -> each.kind() == Problem.Kind.DATA_LOSS));
       }
       return lost.size();
+    }
+
+    private boolean hasConverged() {
+      PartitionImage now = partition();
+      return !now.reassignment().isUnderWay()
+          && now.isr().containsAll(now.replicas())
+          && now.isr().stream()
+                  .map(id -> world.replica(id, 0).log().logEndOffset())
+                  .distinct()
+                  .count()
+              == 1;
     }
 
     @Override

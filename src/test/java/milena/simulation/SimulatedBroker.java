@@ -19,8 +19,8 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.InSyncChange;
-import milena.metadata.Leadership;
 import milena.metadata.PreviousStop;
+import milena.metadata.Release;
 import milena.metadata.recovery.LogReport;
 import milena.replication.InSyncProposal;
 import milena.simulation.disk.MemoryDirectory;
@@ -376,7 +376,7 @@ final class SimulatedBroker {
     long applied = image().lastSequence();
     long mine = life;
     Complaints complaints = process.complaints();
-    List<Leadership> released = process.leaderships.released();
+    List<Release> released = process.leaderships.released();
     announce(
         there ->
             there.heartbeat(

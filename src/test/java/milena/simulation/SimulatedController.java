@@ -23,6 +23,7 @@ import milena.metadata.MetadataEvent;
 import milena.metadata.MetadataHistory;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
+import milena.metadata.Release;
 import milena.metadata.TieredTopics;
 import milena.metadata.TopicEvent;
 import milena.metadata.decision.BrokerDecisions;
@@ -200,7 +201,7 @@ final class SimulatedController {
       long epoch,
       long applied,
       Complaints complaints,
-      List<Leadership> released,
+      List<Release> released,
       BiConsumer<Outcome, List<Leadership>> reply) {
     if (image.hasBroker(id, epoch)) {
       sessions.heard(id, epoch, applied, clock.nowMs());

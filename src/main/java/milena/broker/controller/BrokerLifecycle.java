@@ -29,8 +29,8 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
 import milena.metadata.ImageSource;
-import milena.metadata.Leadership;
 import milena.metadata.MetadataHistory;
+import milena.metadata.Release;
 import milena.replication.SettingsLease;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -192,10 +192,11 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       }
       // Both requests end this broker's leadership, which must not cost records.
       boolean wantsFence = isMetadataFrozen && setup.leaderships.releaseAll();
-      boolean wantsShutdown =
-          phase == Phase.STOPPING
-              && (!timers.isTimerActive(Due.RELEASE_OVERDUE) || setup.leaderships.releaseAll());
-      List<Leadership> released = setup.leaderships.released();
+      if (phase == Phase.STOPPING && !timers.isTimerActive(Due.RELEASE_OVERDUE)) {
+        setup.leaderships.surrenderAll();
+      }
+      boolean wantsShutdown = phase == Phase.STOPPING && setup.leaderships.releaseAll();
+      List<Release> released = setup.leaderships.released();
       setup.state.hasReleased(!released.isEmpty());
       setup.controller.tell(
           new BrokerHeartbeat(
@@ -335,7 +336,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       getContext()
           .getLog()
           .warn(
-              "This broker's metadata is stuck at event {}; requesting to be fenced until it advances",
+              "This broker's metadata is stuck at event {}; handing over its leadership, and then requesting to be fenced until it advances",
               applied);
     }
     isMetadataFrozen = isFrozen;

@@ -30,6 +30,7 @@ import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
+import milena.metadata.Release;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
@@ -145,7 +146,7 @@ public final class Controller {
       ActorRef<HeartbeatReply> replyTo,
       MetadataHistory applied,
       Complaints complaints,
-      List<Leadership> released)
+      List<Release> released)
       implements DecidingCommand<HeartbeatReply> {
     public BrokerHeartbeat {
       released = released == null ? List.of() : List.copyOf(released);
@@ -182,9 +183,12 @@ public final class Controller {
             complaints == null ? Complaints.NONE : complaints,
             term.steadyMs());
         term.handovers.observe(image.brokers().get(brokerId));
-        if (!wantFence && !wantShutDown) {
-          events.addAll(term.handovers.complete(image, brokerId, released));
-        }
+        // Fencing and shutdown replace the other leaders anyway.
+        List<Release> due =
+            wantFence || wantShutDown
+                ? released.stream().filter(Release::namesSuccessor).toList()
+                : released;
+        events.addAll(term.handovers.complete(image, brokerId, due));
       }
       var proposal = term.liveness.heartbeat(image.applyAll(events), heartbeat);
       events.addAll(proposal.events());

@@ -2,6 +2,7 @@ package milena.broker.controller;
 
 import java.util.List;
 import milena.metadata.Leadership;
+import milena.metadata.Release;
 
 /**
  * Gives the {@link BrokerLifecycle} access to the leaders on its broker. A leader that can't be
@@ -13,6 +14,9 @@ public interface Leaderships {
   /** Returns whether all leaders that have a follower in the ISR are released. */
   boolean releaseAll();
 
+  /** Releases those leaders now, each in favour of the follower with the most records. */
+  void surrenderAll();
+
   /** The released epochs that have not ended yet; as many as fit into a heartbeat. */
-  List<Leadership> released();
+  List<Release> released();
 }

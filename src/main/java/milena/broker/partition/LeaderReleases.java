@@ -1,25 +1,43 @@
 package milena.broker.partition;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import milena.broker.controller.Leaderships;
 import milena.broker.partition.PartitionReplica.Tick;
 import milena.common.TopicIdPartition;
 import milena.metadata.Leadership;
 import milena.metadata.PartitionImage;
+import milena.metadata.Release;
+import milena.metadata.Removals;
 import milena.metadata.decision.Handovers;
 import milena.replication.Handover;
 
-/** Releases a broker's leader epochs: see {@link Handover}. One actor owns this object. */
+/**
+ * Releases a broker's leader epochs: see {@link Handover}. One actor owns this object. The lock
+ * orders a release and the opening of its replica, which a hung disk may delay.
+ */
 public final class LeaderReleases implements Leaderships {
   private final ReplicaHost host;
 
   /** The most recently requested one is last. */
   private final Map<TopicIdPartition, Leadership> released = new LinkedHashMap<>();
 
+  private boolean hasSurrendered;
+
   public LeaderReleases(ReplicaHost host) {
     this.host = host;
+    host.registry().onEnter(this::onEnter);
+  }
+
+  /** Runs before the replica's first append. */
+  private synchronized void onEnter(PartitionHandle handle) {
+    Leadership earlier = released.get(handle.id());
+    if (earlier != null && handle instanceof ReplicaHandle replica) {
+      replica.handover.surrender(earlier.leaderEpoch());
+    }
   }
 
   @Override
@@ -30,23 +48,40 @@ public final class LeaderReleases implements Leaderships {
   @Override
   public boolean releaseAll() {
     boolean areAllReleased = true;
+    for (Leadership each : replaceable()) {
+      areAllReleased &= release(each);
+    }
+    return areAllReleased;
+  }
+
+  @Override
+  public void surrenderAll() {
+    hasSurrendered = true;
+    for (Leadership each : replaceable()) {
+      replicaOf(each).ifPresent(replica -> replica.handover.surrender(each.leaderEpoch()));
+    }
+  }
+
+  private List<Leadership> replaceable() {
+    List<Leadership> all = new ArrayList<>();
     for (PartitionHandle replica : host.registry().all()) {
       PartitionImage partition = host.replication().cluster().partition(replica.id());
       if (partition != null
           && partition.leader() == host.brokerId()
           && partition.isr().size() > 1) {
-        areAllReleased &= release(new Leadership(replica.id(), partition.leaderEpoch()));
+        all.add(new Leadership(replica.id(), partition.leaderEpoch()));
       }
     }
-    return areAllReleased;
+    return all;
   }
 
-  /** Returns false if the leader can't be replaced yet. */
-  private boolean release(Leadership wanted) {
-    if (!(host.registry().find(wanted.id()) instanceof ReplicaHandle replica)) {
-      return true;
-    } else if (!replica.handover.release(wanted.leaderEpoch())) {
-      replica.replica().tell(Tick.HOLD);
+  /**
+   * Returns false if the leader can't be replaced yet. An unopened one has acknowledged nothing.
+   */
+  private synchronized boolean release(Leadership wanted) {
+    Optional<ReplicaHandle> replica = replicaOf(wanted);
+    if (replica.isPresent() && !replica.get().handover.release(wanted.leaderEpoch())) {
+      replica.get().replica().tell(Tick.HOLD);
       return false;
     }
     released.remove(wanted.id());
@@ -59,15 +94,34 @@ public final class LeaderReleases implements Leaderships {
    * not wait behind them.
    */
   @Override
-  public List<Leadership> released() {
+  public synchronized List<Release> released() {
     released.values().removeIf(this::hasEnded);
     return released.values().stream()
         .skip(Math.max(0, released.size() - Handovers.PER_HEARTBEAT_MAX))
+        .map(each -> new Release(each, successorOf(each)))
         .toList();
   }
 
+  private int successorOf(Leadership epoch) {
+    return replicaOf(epoch)
+        .filter(any -> hasSurrendered)
+        .flatMap(replica -> replica.handover.successor())
+        .orElse(Release.ANY_SUCCESSOR);
+  }
+
+  /** A replica that isn't open may still open in that epoch, and its topic may be unknown here. */
   private boolean hasEnded(Leadership epoch) {
     PartitionHandle replica = host.registry().find(epoch.id());
-    return replica == null || replica.view().leaderEpoch() > epoch.leaderEpoch();
+    if (replica != null) {
+      return replica.view().leaderEpoch() > epoch.leaderEpoch();
+    }
+    Removals removals = host.replication().cluster().removals();
+    return removals.hasReplica(epoch.id(), host.brokerId(), epoch.leaderEpoch());
+  }
+
+  private Optional<ReplicaHandle> replicaOf(Leadership epoch) {
+    return host.registry().find(epoch.id()) instanceof ReplicaHandle replica
+        ? Optional.of(replica)
+        : Optional.empty();
   }
 }

@@ -271,7 +271,7 @@ final class ReplicaRecovery {
       saveHighWatermark(cut.offset());
       alerts.hasSetAside(new OffsetRange(keptFrom, logEnd), kept, evidence, cut);
     } else if (AcknowledgedTail.endIn(log.get()) > cut.offset()) {
-      Path kept = setAside(keptFrom, false).orElse(handle.directory().path());
+      Path kept = setAside(keptFrom, true).orElse(handle.directory().path());
       alerts.hasSetAsideTail(new OffsetRange(keptFrom, logEnd), kept, image.leader());
     } else if (verdict == Verdict.SET_ASIDE || keptFrom != cut.offset()) {
       setAside(keptFrom);

@@ -21,15 +21,16 @@ import milena.metadata.FormatVersion;
 import milena.metadata.Leadership;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
+import milena.metadata.Release;
 import milena.metadata.TopicImage;
 import milena.metadata.election.Election;
 
 /**
- * Moves leadership away from degraded replicas, and back to preferred ones. Such a leader is
- * running, and may be the only replica with records that it has acknowledged with acks=1. So the
- * controller asks for the partition in its responses to heartbeats, and elects a successor only
- * when the leader has {@linkplain Leadership released} its epoch. The requests are kept in memory,
- * for one controller term.
+ * Moves leadership away from degraded replicas and those that a reassignment removes, and back to
+ * preferred ones. Such a leader is running, and may be the only replica with records that it has
+ * acknowledged with acks=1. So the controller asks for the partition in its responses to
+ * heartbeats, and elects a successor only when the leader has {@linkplain Release released} its
+ * epoch. The requests are kept in memory, for one controller term.
  */
 public final class Handovers {
   /** Keeps a heartbeat and its response below the frame size of messages between nodes. */
@@ -141,42 +142,45 @@ public final class Handovers {
     Map<Integer, List<Leadership>> found = new TreeMap<>();
     Set<TopicIdPartition> stillBalancing = new HashSet<>();
     Set<Integer> stillReturning = new HashSet<>();
-    boolean isAnyDegraded = false;
     for (BrokerImage broker : image.brokers().values()) {
       if (broker.active()) {
         activeEpochs.put(broker.id(), broker.epoch());
       }
-      if (Degradation.worstOf(image, broker.id()).stage() != Stage.HEALTHY) {
-        isAnyDegraded = true;
-        if (returnsAfterIncidents) {
-          stillReturning.add(broker.id());
-        }
+      if (returnsAfterIncidents
+          && Degradation.worstOf(image, broker.id()).stage() != Stage.HEALTHY) {
+        stillReturning.add(broker.id());
       }
     }
-    if (isAnyDegraded || !returning.isEmpty() || !balancing.isEmpty()) {
-      forEachDisplaced(
-          image,
-          (id, partition) -> {
-            boolean isReturning = returning.contains(preferred(partition));
-            if (isReturning && partition.leader() != preferred(partition)) {
-              stillReturning.add(preferred(partition));
-            }
-            boolean canReturn = canReturn(image, partition);
-            if (canReturn && balancing.contains(id)) {
-              stillBalancing.add(id);
-            }
-            if (canReturn && (isReturning || balancing.contains(id))
-                || Degradation.hasBetterLeader(image, partition)) {
-              found
-                  .computeIfAbsent(partition.leader(), any -> new ArrayList<>())
-                  .add(new Leadership(id, partition.leaderEpoch()));
-            }
-          });
-    }
+    forEachDisplaced(
+        image,
+        (id, partition) -> {
+          boolean isReturning = returning.contains(preferred(partition));
+          if (isReturning && partition.leader() != preferred(partition)) {
+            stillReturning.add(preferred(partition));
+          }
+          boolean returns = (isReturning || balancing.contains(id)) && canReturn(image, partition);
+          if (returns && balancing.contains(id)) {
+            stillBalancing.add(id);
+          }
+          if (returns
+              || Degradation.hasBetterLeader(image, partition)
+              || holdsUpReassignment(image, id, partition)) {
+            found
+                .computeIfAbsent(partition.leader(), any -> new ArrayList<>())
+                .add(new Leadership(id, partition.leaderEpoch()));
+          }
+        });
     wanted = found;
     balancing = stillBalancing;
     returning.clear();
     returning.addAll(stillReturning);
+  }
+
+  private boolean holdsUpReassignment(
+      ClusterImage image, TopicIdPartition id, PartitionImage partition) {
+    return partition.reassignment().removing().contains(partition.leader())
+        && Election.isCopied(
+            partition, rules.terms(image, image.topic(id.topicId()).name(), partition));
   }
 
   /** Visits the partitions whose leader is not the preferred replica, or is degraded. */
@@ -216,14 +220,16 @@ public final class Handovers {
   }
 
   /** Ends the released epochs, even those that are no longer wanted: a release is final. */
-  public List<MetadataEvent> complete(ClusterImage image, int leader, List<Leadership> released) {
+  public List<MetadataEvent> complete(ClusterImage image, int leader, List<Release> released) {
     MetadataDelta delta = new MetadataDelta(image);
-    for (Leadership each : released) {
+    for (Release release : released) {
+      Leadership each = release.leadership();
       PartitionImage partition = delta.image().partition(each.id());
       if (partition != null
           && partition.leader() == leader
           && partition.leaderEpoch() == each.leaderEpoch()) {
-        new PartitionSweep(rules, delta).one(each.id(), Election::handOver);
+        new PartitionSweep(rules, delta)
+            .one(each.id(), (old, terms) -> Election.handOver(old, terms.among(release::allows)));
       }
     }
     return delta.events();

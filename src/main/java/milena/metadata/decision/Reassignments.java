@@ -17,8 +17,8 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Decides reassignments of partitions to other brokers (KIP-455). The new replicas are added beside
  * the old ones. The old ones are removed by the first change after which all wanted replicas are in
- * sync ({@link Election}). The partition holds the state, so any later controller continues the
- * reassignment.
+ * sync, and one of them leads ({@link Election}). The partition holds the state, so any later
+ * controller continues the reassignment.
  */
 public record Reassignments(ElectionRules rules) {
 

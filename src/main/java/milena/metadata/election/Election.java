@@ -18,9 +18,9 @@ import milena.metadata.PartitionImage;
  * <p>Among equally complete replicas, the least {@linkplain Degradation degraded} one is elected. A
  * degraded leader stays until it can {@link #handOver hand over}.
  *
- * <p>A reassignment ends with the first change after which all wanted replicas are in sync. That
- * change also increases the leader epoch, because a removed replica may return without the records
- * that it had.
+ * <p>A reassignment ends with the first change after which all wanted replicas are in sync, unless
+ * it removes a running leader, which must hand over first. That change also increases the leader
+ * epoch, because a removed replica may return without the records that it had.
  *
  * <p>Each function returns the changed partition, or empty if nothing changes.
  */
@@ -59,10 +59,17 @@ public final class Election {
    * member of the ISR can lead.
    */
   public static Optional<PartitionImage> handOver(PartitionImage partition, ElectionTerms terms) {
-    int successor = new Change(partition).bestOf(minus(partition.isr(), partition.leader()), terms);
+    Change change = new Change(partition);
+    List<Integer> candidates = change.isCopied(terms) ? partition.replicasWanted() : change.isr;
+    int successor = change.bestOf(minus(candidates, partition.leader()), terms);
     return successor == PartitionImage.NO_LEADER
         ? Optional.of(partition.withLeaderEpoch(partition.leaderEpoch() + 1))
         : ledBy(successor, partition, terms);
+  }
+
+  /** Whether a reassignment waits only for its leader to {@link #handOver hand over}. */
+  public static boolean isCopied(PartitionImage partition, ElectionTerms terms) {
+    return new Change(partition).isCopied(terms);
   }
 
   private static Optional<PartitionImage> ledBy(
@@ -127,15 +134,7 @@ public final class Election {
   public static boolean isFromOutsideIsr(PartitionImage before, PartitionImage now) {
     return now.hasLeader()
         && now.leader() != before.leader()
-        && !before.isr().contains(now.leader())
-        && !endsReassignment(before, now);
-  }
-
-  /** Whether the change ends a reassignment, whose wanted replicas are all in sync. */
-  private static boolean endsReassignment(PartitionImage before, PartitionImage now) {
-    return before.reassignment().isUnderWay()
-        && now.replicas().equals(before.replicasWanted())
-        && now.isr().containsAll(now.replicas());
+        && !before.isr().contains(now.leader());
   }
 
   private static final class Change {
@@ -206,26 +205,34 @@ public final class Election {
       return complete.isEmpty() ? PartitionImage.NO_LEADER : complete.get(complete.size() - 1);
     }
 
-    /** Ends the reassignment if all wanted replicas are in sync. */
+    boolean isCopied(ElectionTerms terms) {
+      List<Integer> wanted = plan.ended().replicas();
+      return plan.reassignment().isUnderWay()
+          && isr.containsAll(wanted)
+          && wanted.stream().anyMatch(terms.canLead()::test);
+    }
+
     private void endReassignment(ElectionTerms terms) {
-      List<Integer> removing = plan.reassignment().removing();
-      List<Integer> rest = isr.stream().filter(broker -> !removing.contains(broker)).toList();
-      ReplicaPlan ended = plan.ended();
-      if (plan.reassignment().isUnderWay()
-          && rest.containsAll(ended.replicas())
-          && rest.stream().anyMatch(terms.canLead()::test)) {
-        plan = ended;
-        isr = rest;
-        elr = kept(elr, ended.replicas());
+      if (isCopied(terms) && !plan.reassignment().removing().contains(designated(terms))) {
+        plan = plan.ended();
+        isr = kept(isr, plan.replicas());
+        elr = kept(elr, plan.replicas());
       }
     }
 
+    /** The leader that needs no election, or {@link PartitionImage#NO_LEADER}. */
+    private int designated(ElectionTerms terms) {
+      boolean stays =
+          favourite == PartitionImage.NO_LEADER
+              && isr.contains(old.leader())
+              && terms.canLead().test(old.leader());
+      return stays ? old.leader() : favourite;
+    }
+
     int leader(ElectionTerms terms) {
-      if (favourite != PartitionImage.NO_LEADER) {
-        return favourite;
-      }
-      if (old.hasLeader() && isr.contains(old.leader()) && terms.canLead().test(old.leader())) {
-        return old.leader();
+      int designated = designated(terms);
+      if (designated != PartitionImage.NO_LEADER) {
+        return designated;
       }
       int best = bestOf(isr, terms);
       if (best == PartitionImage.NO_LEADER && isr.isEmpty()) {

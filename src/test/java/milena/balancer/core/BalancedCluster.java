@@ -33,7 +33,6 @@ import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
-import milena.metadata.Leadership;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
 import milena.metadata.VerifiedImage;
@@ -49,6 +48,7 @@ import milena.metadata.decision.InSyncDecisions;
 import milena.metadata.decision.KeyDecisions;
 import milena.metadata.decision.Proposal;
 import milena.metadata.decision.Reassignments;
+import milena.metadata.decision.WillingLeaders;
 import milena.metadata.placement.DirectoryRoom;
 import milena.metadata.placement.PlanBroker;
 import milena.replication.FollowerBrokers;
@@ -117,6 +117,7 @@ final class BalancedCluster {
   private final Queue<BalancerStep> delayed = new ArrayDeque<>();
   private long nowMs;
   private long disturbedMs;
+  private final Handovers handovers = new Handovers(RULES, false);
 
   BalancedCluster(Random random, int count, int racks) {
     this.random = random;
@@ -247,6 +248,7 @@ final class BalancedCluster {
     for (long endMs = nowMs + durationMs; nowMs < endMs; nowMs += TICK_MS) {
       noteDisturbances();
       sizes.keySet().forEach(this::replicate);
+      commit(WillingLeaders.handOver(handovers, image));
       rounds.observe(image, nowMs);
       if (rounds.needsSurvey(image, config, nowMs, false)) {
         rounds.onSurvey(reports(), nowMs);
@@ -283,15 +285,10 @@ final class BalancedCluster {
       ConfigChange.Op op = change.ops().get(0);
       image = image.apply(new ConfigsReplaced(change.resource(), Map.of(op.name(), op.value())));
     }
-    Handovers handovers = new Handovers(RULES, false);
     VerifiedImage.of(image)
         .ifPresent(
             verified -> commit(new BalancerDecisions(RULES).step(verified, step, handovers)));
-    handovers.check(image);
-    for (int leader : image.brokers().keySet()) {
-      List<Leadership> released = handovers.wantedFrom(leader);
-      commit(new Proposal<>(handovers.complete(image, leader, released), true));
-    }
+    commit(WillingLeaders.handOver(handovers, image));
     step.starts().stream()
         .filter(
             each ->

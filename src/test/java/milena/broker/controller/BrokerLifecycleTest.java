@@ -33,6 +33,7 @@ import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ImageSource;
 import milena.metadata.Leadership;
 import milena.metadata.PreviousStop;
+import milena.metadata.Release;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
@@ -251,7 +252,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
         new HeartbeatReply(
             Outcome.SUCCESS, true, false, false, 0, 0, 0, List.of(new Leadership(id, 0))));
     time.timePasses(Duration.ofMillis(10));
-    assertEquals(List.of(new Leadership(id, 0)), expectHeartbeat().released());
+    assertEquals(List.of(Release.toAny(new Leadership(id, 0))), expectHeartbeat().released());
   }
 
   @Test

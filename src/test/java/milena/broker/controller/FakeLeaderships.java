@@ -2,6 +2,7 @@ package milena.broker.controller;
 
 import java.util.List;
 import milena.metadata.Leadership;
+import milena.metadata.Release;
 
 /** Releases every epoch that the controller wants. */
 final class FakeLeaderships implements Leaderships {
@@ -19,7 +20,12 @@ final class FakeLeaderships implements Leaderships {
   }
 
   @Override
-  public List<Leadership> released() {
-    return released;
+  public void surrenderAll() {
+    isExposed = false;
+  }
+
+  @Override
+  public List<Release> released() {
+    return released.stream().map(Release::toAny).toList();
   }
 }

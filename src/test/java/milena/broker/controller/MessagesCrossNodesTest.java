@@ -51,6 +51,7 @@ import milena.metadata.NewReplicas;
 import milena.metadata.NewTopic;
 import milena.metadata.PreviousStop;
 import milena.metadata.PromotionOffsets;
+import milena.metadata.Release;
 import milena.metadata.ScramKeys;
 import milena.metadata.decision.ElectionDecisions.Elected;
 import milena.metadata.decision.ElectionDecisions.Named;
@@ -207,7 +208,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
                 List.of(new Complaints.Stall(Degradation.Cause.NETWORK, 2, ID, 900, -1, true)),
                 List.of(3),
                 List.of(4)),
-            List.of(new Leadership(new TopicIdPartition(ID, 0), 3))),
+            List.of(new Release(new Leadership(new TopicIdPartition(ID, 0), 3), 2))),
         new ClusterCommands.Demote(1, true, ref(ClusterCommands.Demoted.class)),
         new ClusterCommands.Demoted(FAILED, 7),
         new ClusterCommands.AcceptRollback(7, ref(ClusterCommands.RollbackAccepted.class)),

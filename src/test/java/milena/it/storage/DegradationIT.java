@@ -22,6 +22,7 @@ import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.DescribeReplicaLogDirsResult.ReplicaLogDirInfo;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -169,6 +170,64 @@ public class DegradationIT extends JUnitSuite {
         succeeds("fsfreeze", "-u", hung);
       }
     }
+  }
+
+  @Test
+  public void aNewPartitionDoesNotWaitForALeaderWhoseDiskHasJustHung() throws Exception {
+    Path hung = freezableDisk();
+    start(
+        MilenaCluster.builder()
+            .nodes(1)
+            .brokers(2)
+            .config(2, "metadata.log.dir", folder.newFolder("metadata").toString())
+            .config(2, "log.dirs", hung.resolve("data").toString()));
+    assertTrue(succeeds("fsfreeze", "-f", hung));
+    try {
+      cluster.admin.createTopics(List.of(new NewTopic("new", Map.of(0, List.of(2, 1, 3)))));
+      cluster.write("new", "during");
+      assertEquals(1, partition("new").leader().id());
+    } finally {
+      succeeds("fsfreeze", "-u", hung);
+    }
+    awaitIsr("new", 1, 2, 3);
+    assertEquals(List.of("during"), cluster.readUpTo("new", "during"));
+  }
+
+  /** Broker 3 is in the ISR, and comes first, but doesn't fetch. */
+  @Test
+  public void aShutdownThatCannotWaitChoosesTheMostCompleteFollowerAndReportsTheRest()
+      throws Exception {
+    start(
+        MilenaCluster.builder()
+            .nodes(1)
+            .brokers(2)
+            .config("milena.degradation.enable", "false")
+            .config("broker.heartbeat.interval.ms", "500")
+            .config("broker.session.timeout.ms", "600000"));
+    cluster.create("kept", List.of(2, 3, 1), Map.of());
+    cluster.create("lost", List.of(2, 3), Map.of());
+    List<String> values = List.of("a", "b", "c");
+    try (var producer = cluster.producer(Map.of("acks", "1"))) {
+      for (String topic : List.of("kept", "lost")) {
+        producer.send(new ProducerRecord<>(topic, "a")).get();
+      }
+      cluster.nodes.cutNode(3);
+      for (String value : values.subList(1, 3)) {
+        for (String topic : List.of("kept", "lost")) {
+          producer.send(new ProducerRecord<>(topic, value)).get();
+        }
+      }
+    }
+    cluster.nodes.stopNode(2);
+    cluster.nodes.healNode(3);
+    assertEquals(1, cluster.nodes.leaderOf("kept", 0));
+    assertEquals(values, cluster.readUpTo("kept", "c"));
+
+    cluster.nodes.startNode(2);
+    awaitIsr("lost", 2, 3);
+    cluster.nodes.stopNode(2);
+    cluster.nodes.startNode(2);
+    cluster.awaitHealth("Broker 2 keeps set-aside records");
   }
 
   @Test

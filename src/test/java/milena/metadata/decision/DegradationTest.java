@@ -27,7 +27,6 @@ import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
-import milena.metadata.Leadership;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.PartitionChanged;
 import org.apache.kafka.common.protocol.Errors;
@@ -498,14 +497,8 @@ public class DegradationTest extends JUnitSuite {
     }
   }
 
-  /** The leader releases its epoch as soon as it is asked. */
   private void handOver() {
-    handovers.check(image);
-    int leader = partition().leader();
-    if (!handovers.wantedFrom(leader).isEmpty()) {
-      var released = List.of(new Leadership(id(), partition().leaderEpoch()));
-      image = image.applyAll(handovers.complete(image, leader, released));
-    }
+    image = Images.after(image, WillingLeaders.handOver(handovers, image));
   }
 
   /** A process can report a pause only afterwards. */

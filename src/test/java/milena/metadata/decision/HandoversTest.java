@@ -14,6 +14,7 @@ import milena.metadata.Images;
 import milena.metadata.Leadership;
 import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
+import milena.metadata.Release;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
 import milena.metadata.decision.NodeSessions.Claim;
@@ -36,7 +37,7 @@ public class HandoversTest extends JUnitSuite {
     demote(1);
     assertEquals(List.of(FIRST), wantedFrom(1));
     assertEquals(1, partition().leader());
-    release(1);
+    release();
     assertEquals(2, partition().leader());
     assertEquals(List.of(2, 3), partition().isr());
   }
@@ -44,15 +45,23 @@ public class HandoversTest extends JUnitSuite {
   @Test
   public void aReleaseCountsOnlyForItsEpochAndItsLeader() {
     image = image.apply(new PartitionChanged(FIRST, partition().withLeaderEpoch(1)));
-    assertEquals(List.of(), handovers.complete(image, 1, List.of(new Leadership(FIRST, 0))));
-    assertEquals(List.of(), handovers.complete(image, 2, List.of(new Leadership(FIRST, 1))));
+    assertEquals(List.of(), handovers.complete(image, 1, releaseOf(0)));
+    assertEquals(List.of(), handovers.complete(image, 2, releaseOf(1)));
+  }
+
+  @Test
+  public void aLeaderThatCannotWaitNamesItsSuccessor() {
+    Release release = new Release(new Leadership(FIRST, 0), 3);
+    image = image.applyAll(handovers.complete(image, 1, List.of(release)));
+    assertEquals(3, partition().leader());
+    assertEquals(List.of(1, 2, 3), partition().isr());
   }
 
   /** Otherwise its writes with acks=1 would wait for the followers from then on. */
   @Test
   public void aLeadershipEndsEvenWithoutASuccessor() {
     image = cluster(List.of(Images.partition(1)));
-    image = image.applyAll(handovers.complete(image, 1, List.of(new Leadership(FIRST, 0))));
+    image = image.applyAll(handovers.complete(image, 1, releaseOf(0)));
     assertEquals(1, partition().leader());
     assertEquals(1, partition().leaderEpoch());
   }
@@ -70,7 +79,7 @@ public class HandoversTest extends JUnitSuite {
   @Test
   public void aBrokerThatWasBrieflySilentLeadsAgainAsSoonAsItIsInSync() {
     assertEquals(List.of(FIRST), wantedAfterSilence());
-    release(2);
+    release();
     assertEquals(1, partition().leader());
   }
 
@@ -108,7 +117,7 @@ public class HandoversTest extends JUnitSuite {
     for (int i = 0; i < 4; i++) {
       steps.add(handovers.balance(image));
       assertEquals((int) steps.get(i), wantedFrom(2).size());
-      release(2);
+      release();
     }
     assertEquals("the first five can't return", List.of(3, 3, 1, 0), steps);
   }
@@ -136,9 +145,12 @@ public class HandoversTest extends JUnitSuite {
     return handovers.wantedFrom(leader).stream().map(Leadership::id).toList();
   }
 
-  private void release(int leader) {
-    wantedFrom(leader);
-    image = image.applyAll(handovers.complete(image, leader, handovers.wantedFrom(leader)));
+  private void release() {
+    image = Images.after(image, WillingLeaders.handOver(handovers, image));
+  }
+
+  private static List<Release> releaseOf(int leaderEpoch) {
+    return List.of(Release.toAny(new Leadership(FIRST, leaderEpoch)));
   }
 
   private PartitionImage partition() {

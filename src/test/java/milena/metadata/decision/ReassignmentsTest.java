@@ -14,13 +14,13 @@ import java.util.Random;
 import java.util.Set;
 import milena.common.Outcome;
 import milena.common.TopicIdPartition;
+import milena.metadata.BrokerEvent;
 import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
 import milena.metadata.InSyncChange.Member;
-import milena.metadata.MetadataEvent;
 import milena.metadata.NewPartitions;
 import milena.metadata.NewReplicas;
 import milena.metadata.PartitionImage;
@@ -65,8 +65,7 @@ public class ReassignmentsTest extends JUnitSuite {
     return image.partition(ID);
   }
 
-  /** Returns the events. */
-  private List<MetadataEvent> inSync(Integer... isr) {
+  private void inSync(Integer... isr) {
     PartitionImage now = partition();
     Proposal<?> decision =
         inSync.alter(
@@ -80,7 +79,10 @@ public class ReassignmentsTest extends JUnitSuite {
                     now.partitionEpoch(),
                     List.of(isr).stream().map(broker -> new Member(broker, -1)).toList())));
     image = Images.after(image, decision);
-    return decision.events();
+  }
+
+  private void handOver() {
+    image = Images.after(image, WillingLeaders.handOver(new Handovers(RULES, false), image));
   }
 
   private void fence(int broker) {
@@ -116,8 +118,11 @@ public class ReassignmentsTest extends JUnitSuite {
     assertEquals(List.of(1, 2), partition().isr());
     assertEquals("the leader is not disturbed", 0, partition().leaderEpoch());
     inSync(1, 2, 3);
+    handOver();
     assertPlan(List.of(3, 4, 1, 2), List.of(3, 4), List.of(1, 2));
     inSync(1, 2, 3, 4);
+    assertEquals("it may be the only one with acknowledged records", 1, partition().leader());
+    handOver();
     assertPlan(List.of(3, 4), List.of(), List.of());
     assertEquals(List.of(3, 4), partition().isr());
     assertEquals(3, partition().leader());
@@ -134,12 +139,24 @@ public class ReassignmentsTest extends JUnitSuite {
   }
 
   @Test
-  public void theLeaderAfterAMoveHasAllRecords() {
+  public void aMoveEndsWithoutAHandoverIfTheLeaderIsFenced() {
     move(3);
-    ClusterImage before = image;
-    List<MetadataEvent> events = inSync(1, 2, 3);
+    inSync(1, 2, 3);
+    fence(1);
+    assertPlan(List.of(3), List.of(), List.of());
     assertEquals(3, partition().leader());
-    assertEquals(List.of(), RiskyElection.among(before, events));
+  }
+
+  @Test
+  public void aMoveEndsEvenIfOnlyReplicasThatItRemovesAreHealthy() {
+    move(3);
+    inSync(1, 2, 3);
+    Degradation probation = Degradation.NONE.onProbation(0);
+    image =
+        image.apply(
+            new BrokerEvent.DegradationsReplaced(3, Map.of(Degradation.WHOLE_BROKER, probation)));
+    handOver();
+    assertPlan(List.of(3), List.of(), List.of());
   }
 
   @Test
@@ -200,11 +217,12 @@ public class ReassignmentsTest extends JUnitSuite {
   }
 
   @Test
-  public void aMoveWithoutCopyingEndsAtOnce() {
+  public void aMoveWithoutCopyingWaitsOnlyForTheLeader() {
     assertEquals(Errors.NONE, move(2, 1));
     assertPlan(List.of(2, 1), List.of(), List.of());
     assertEquals("leadership goes back in its time", 1, partition().leader());
     assertEquals(Errors.NONE, move(2));
+    handOver();
     assertPlan(List.of(2), List.of(), List.of());
     assertEquals(2, partition().leader());
     int epoch = partition().partitionEpoch();
@@ -317,7 +335,7 @@ public class ReassignmentsTest extends JUnitSuite {
       for (int step = 0; step < 30; step++) {
         PartitionImage before = partition();
         Set<Integer> found = Set.of();
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
           case 0 -> {
             List<Integer> target = some(random);
             if (move(target.toArray(Integer[]::new)) == Errors.NONE) {
@@ -331,6 +349,7 @@ public class ReassignmentsTest extends JUnitSuite {
             }
           }
           case 2 -> found = changeInSync(random);
+          case 3 -> handOver();
           default -> comeOrGo(random);
         }
         assertSound(before, partition(), found);
@@ -340,6 +359,7 @@ public class ReassignmentsTest extends JUnitSuite {
       }
       assertTrue("somebody leads: " + partition(), partition().hasLeader());
       inSync(partition().replicas().toArray(Integer[]::new));
+      handOver();
       assertEquals(wanted, partition().replicas());
       assertFalse(partition().reassignment().isUnderWay());
     }
