@@ -63,7 +63,6 @@ final class ProblemWatch {
   private final List<FailingClients> clients = new ArrayList<>();
   private final Optional<ClientEviction> eviction;
   private final DegradationReports degradations;
-  private final ControllerHandOver handOver;
   private final DiskWatch disks;
   private final ClockWatch clock;
   private final Optional<BrokerParts> broker;
@@ -98,7 +97,6 @@ final class ProblemWatch {
     port.ifPresent(each -> clients.add(each.server().failingClients()));
     this.eviction = network.map(BrokerNetwork::clientEviction);
     this.degradations = new DegradationReports(core.problems(), core.config().isController());
-    this.handOver = new ControllerHandOver(core);
     this.disks = new DiskWatch(core.problems());
     this.clock =
         new ClockWatch(core.problems(), System.currentTimeMillis(), Time.SYSTEM.hiResClockMs());
@@ -210,7 +208,7 @@ final class ProblemWatch {
     boolean isMetadataHung =
         logDirectories().stream()
             .anyMatch(each -> hung.contains(each.id()) && each.path().equals(metadata));
-    handOver.check(image, leader, isMetadataHung, Time.SYSTEM.hiResClockMs());
+    core.handOver().check(leader, isMetadataHung);
     eviction.ifPresent(
         each -> each.check(image, !hung.isEmpty(), isMetadataHung, System.currentTimeMillis()));
   }

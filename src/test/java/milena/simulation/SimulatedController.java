@@ -120,7 +120,8 @@ final class SimulatedController {
   }
 
   private void fenceTheSilent() {
-    List<BrokerImage> silent = sessions.expired(image, clock.nowMs());
+    List<BrokerImage> silent =
+        sessions.expired(image, id -> diagnosis.isServing(id, clock.nowMs()), clock.nowMs());
     if (!silent.isEmpty() && !writing) {
       carryOut(() -> new Proposal<>(brokers.fence(image, silent).events(), true), 0, done -> {});
     }

@@ -20,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import milena.broker.controller.Controller.Command;
 import milena.broker.controller.Controller.SuspectNode;
 import milena.broker.controller.LivenessDecisions.Probed;
@@ -214,9 +215,12 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
   }
 
   private Effect<MetadataEvent, ClusterImage> onCheckSessions(ClusterImage image) {
-    List<MetadataEvent> events = term.liveness.check(image, term.handovers::onSilent).events();
+    IntPredicate isServing = id -> term.degradation.diagnosis.isServing(id, term.steadyMs());
+    List<MetadataEvent> events =
+        term.liveness.check(image, isServing, term.handovers::onSilent).events();
     if (events.isEmpty()) {
-      events = term.degradation.check(image, term.steadyMs(), term.wallMs());
+      boolean hasLostBroker = term.liveness.hasLostServingBroker(image, isServing);
+      events = term.degradation.check(image, hasLostBroker, term.steadyMs(), term.wallMs());
     }
     if (events.isEmpty()) {
       events = term.handovers.check(image);

@@ -23,6 +23,7 @@ public interface ControllerFactory {
    * @param random chooses ids and replicas
    * @param probe tests whether a silent node is dead
    * @param counts counts what the controllers of all terms do
+   * @param onDiagnosis is told after each check whether this node's own links are suspect
    */
   static ControllerFactory of(
       ControllerSettings settings,
@@ -30,7 +31,8 @@ public interface ControllerFactory {
       LongSupplier clockMs,
       RandomGenerator random,
       NodeProbe probe,
-      ControllerCounts counts) {
+      ControllerCounts counts,
+      Consumer<Boolean> onDiagnosis) {
     return (raftTerm, formerLeader) ->
         CommandQueue.create(
             counts,
@@ -43,7 +45,8 @@ public interface ControllerFactory {
               LivenessDecisions liveness =
                   new LivenessDecisions(
                       settings, clockMs, formerLeader, counts, heartbeats, prober);
-              ControllerTerm term = new ControllerTerm(settings, rules, clockMs, random, liveness);
+              ControllerTerm term =
+                  new ControllerTerm(settings, rules, clockMs, random, liveness, onDiagnosis);
               return Behaviors.withTimers(
                   timers -> new ControllerBehavior(raftTerm, context, timers, term, counts, taken));
             });

@@ -1,6 +1,7 @@
 package milena.broker.controller;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import milena.common.Outcome;
@@ -51,12 +52,13 @@ public final class ControllerTerm {
       ConfigRules rules,
       LongSupplier clockMs,
       RandomGenerator random,
-      LivenessDecisions liveness) {
+      LivenessDecisions liveness,
+      Consumer<Boolean> onDiagnosis) {
     this.settings = settings;
     this.clockMs = clockMs;
     this.random = random;
     this.liveness = liveness;
-    this.degradation = new DegradationChecks(settings);
+    this.degradation = new DegradationChecks(settings, onDiagnosis);
     this.clocks = new NodeClocks(clockMs.getAsLong());
     ElectionRules electionRules = settings.elections();
     BrokerConfig.Topics defaults = settings.node().topics();

@@ -1,6 +1,7 @@
 package milena.broker.controller;
 
 import java.util.List;
+import java.util.function.Consumer;
 import milena.common.Amounts;
 import milena.common.Problem;
 import milena.common.Problems;
@@ -23,8 +24,10 @@ final class DegradationChecks {
   final DegradationDecisions decisions;
   private final EffectiveSettings settings;
   private final Problems problems;
+  private final Consumer<Boolean> onDiagnosis;
 
-  DegradationChecks(ControllerSettings controller) {
+  DegradationChecks(ControllerSettings controller, Consumer<Boolean> onDiagnosis) {
+    this.onDiagnosis = onDiagnosis;
     long unitMs = Complaints.unitMs(controller.session().toMillis());
     this.diagnosis = new Diagnosis(controller.node().nodeId(), unitMs);
     this.decisions =
@@ -33,9 +36,14 @@ final class DegradationChecks {
     this.problems = controller.problems();
   }
 
-  List<MetadataEvent> check(ClusterImage image, long nowMs, long wallMs) {
+  /**
+   * @param hasLostBroker whether a broker serves its followers, but this node doesn't hear it
+   */
+  List<MetadataEvent> check(ClusterImage image, boolean hasLostBroker, long nowMs, long wallMs) {
     boolean isEnabled = settings.read(image).config().degradesBrokers();
     Diagnosis.Result found = diagnosis.diagnose(image, nowMs);
+    boolean suspectsOwnLinks = hasLostBroker || diagnosis.suspectsOwnLinks(nowMs);
+    onDiagnosis.accept(isEnabled && !found.isWidespread() && suspectsOwnLinks);
     List<MetadataEvent> events =
         isEnabled ? decisions.decide(image, found, nowMs, wallMs) : decisions.endAutomatic(image);
     if (events.isEmpty()) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import milena.common.OutageLog;
 import milena.common.Outcome;
@@ -151,7 +152,7 @@ final class LivenessDecisions {
    *
    * @param silentForLong gets the ids of the nodes that are removed only for their silence
    */
-  Proposal<Outcome> check(ClusterImage image, IntConsumer silentForLong) {
+  Proposal<Outcome> check(ClusterImage image, IntPredicate isServing, IntConsumer silentForLong) {
     queued.drain(sender -> renewSession(image, sender));
     probe(image);
     List<MetadataEvent> events = new ArrayList<>();
@@ -167,9 +168,14 @@ final class LivenessDecisions {
     if (!events.isEmpty()) {
       return new Proposal<>(events, Outcome.SUCCESS);
     }
-    List<BrokerImage> silent = sessions.expired(image, clockMs.getAsLong());
+    List<BrokerImage> silent = sessions.expired(image, isServing, clockMs.getAsLong());
     counts.silent.add(silent.size());
     return fence(image, silent, "silent for " + Seconds.text(session));
+  }
+
+  /** Whether a broker works, although its heartbeats have stopped arriving here. */
+  boolean hasLostServingBroker(ClusterImage image, IntPredicate isServing) {
+    return sessions.lost(image, clockMs.getAsLong()).anyMatch(each -> isServing.test(each.id()));
   }
 
   private void renewSession(ClusterImage image, QueuedHeartbeats.Sender sender) {

@@ -86,18 +86,9 @@ final class RatisProperties {
     // A single voter has no others to wait for or to lose leadership to.
     Rpc.setFirstElectionTimeoutMin(properties, millis(alone ? 1 : timeout * 3 / 10));
     Rpc.setFirstElectionTimeoutMax(properties, millis(alone ? 2 : timeout * 9 / 10));
-    // How long a leader may pause before it steps down; see standAgainSoon.
+    // How long a leader may pause before it steps down, and how long it waits after it has lost
+    // its followers. Its requests for votes would reset their timers, so they must stand first.
     LeaderElection.setLeaderStepDownWaitTime(properties, alone ? NEVER : millis(timeout * 3));
-  }
-
-  /**
-   * Lets a leader that lost its followers become a candidate as soon as other voters; it may be the
-   * only one with the last entries. Ratis uses one setting for this and for the pause after which a
-   * leader steps down. It reads the latter when the server is created and the former when the group
-   * is opened: call this method in between.
-   */
-  static void standAgainSoon(RaftProperties properties) {
-    LeaderElection.setLeaderStepDownWaitTime(properties, Rpc.timeoutMin(properties));
   }
 
   /**

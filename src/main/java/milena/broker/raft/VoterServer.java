@@ -45,11 +45,7 @@ final class VoterServer {
         RaftServer.newBuilder()
             .setServerId(RatisMetadataLog.peerId(settings.nodeId()))
             .setGroup(RaftGroup.valueOf(RatisMetadataLog.GROUP, peers(settings.voters())))
-            .setStateMachineRegistry(
-                group -> {
-                  RatisProperties.standAgainSoon(properties);
-                  return machine;
-                })
+            .setStateMachine(machine)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setProperties(properties)
             .setParameters(RaftRpc.parameters(transport))

@@ -15,7 +15,7 @@ final class BrokerReport {
 
   final long epoch;
   Complaints complaints = Complaints.NONE;
-  long heardMs;
+  boolean isActive;
 
   /** Until then, stalls between it and others say nothing about the link. */
   long inactiveUntilMs = Long.MIN_VALUE;
@@ -25,6 +25,7 @@ final class BrokerReport {
 
   private final long unitMs;
   private final StallTimer metadata = new StallTimer();
+  private long heardMs = Long.MIN_VALUE;
   private boolean wasActive;
   private long refencingUntilMs = Long.MIN_VALUE;
   private long refencedMs = Long.MIN_VALUE;
@@ -32,6 +33,12 @@ final class BrokerReport {
   BrokerReport(long epoch, long unitMs) {
     this.epoch = epoch;
     this.unitMs = unitMs;
+  }
+
+  /** A new controller may fence the broker before it has heard it. */
+  void observe(BrokerImage broker) {
+    isActive = broker.active();
+    wasActive |= isActive;
   }
 
   void onHeartbeat(BrokerImage broker, long applied, long committed, Complaints now, long nowMs) {
@@ -44,6 +51,11 @@ final class BrokerReport {
     stuckMs = metadata.stalledMs(applied, wasActive ? committed : applied, nowMs);
     complaints = now;
     heardMs = nowMs;
+  }
+
+  /** Whether its heartbeats are overdue. */
+  boolean isLate(long nowMs) {
+    return heardMs < nowMs - unitMs / 2;
   }
 
   /** Whether it has just returned from its second fencing. */

@@ -3,6 +3,7 @@ package milena.metadata.decision;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -59,14 +60,26 @@ public final class BrokerSessions {
   }
 
   /**
-   * Unfenced brokers whose session has expired. If most brokers fall silent together, their
-   * heartbeats are probably stuck on the way through this node, so they get more time.
+   * Unfenced brokers whose session has expired. If most brokers fall silent together, or a silent
+   * one still serves its followers, the heartbeats may be stuck on their way through this node. So
+   * those brokers get more time.
    */
-  public List<BrokerImage> expired(ClusterImage image, long nowMs) {
+  public List<BrokerImage> expired(ClusterImage image, IntPredicate isServing, long nowMs) {
     long late = silent(image, sessionMs / 2, nowMs).count();
     long unfenced = image.brokers().values().stream().filter(broker -> !broker.fenced()).count();
-    long graceMs = late > 1 && 2 * late > unfenced ? Math.max(sessionMs, GRACE_MIN_MS) : 0;
-    return silent(image, sessionMs + graceMs, nowMs).toList();
+    boolean areMostLate = late > 1 && 2 * late > unfenced;
+    long withGraceMs = sessionMs + Math.max(sessionMs, GRACE_MIN_MS);
+    return silent(image, sessionMs, nowMs)
+        .filter(
+            broker ->
+                nowMs - lastHeardMs(broker) >= withGraceMs
+                    || !areMostLate && !isServing.test(broker.id()))
+        .toList();
+  }
+
+  /** The brokers that this controller has heard, but not for a whole session. */
+  public Stream<BrokerImage> lost(ClusterImage image, long nowMs) {
+    return silent(image, sessionMs, nowMs).filter(broker -> sessions.containsKey(broker.id()));
   }
 
   private Stream<BrokerImage> silent(ClusterImage image, long forMs, long nowMs) {

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Complaints;
+import milena.metadata.Complaints.Stall;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Cause;
 import milena.metadata.PartitionImage;
@@ -63,19 +64,52 @@ public final class Diagnosis {
   public void heard(
       ClusterImage image, int id, long appliedSequence, Complaints complaints, long nowMs) {
     BrokerImage broker = image.brokers().get(id);
-    reports
-        .compute(
-            id,
-            (same, old) ->
-                old != null && old.epoch == broker.epoch()
-                    ? old
-                    : new BrokerReport(broker.epoch(), unitMs))
-        .onHeartbeat(broker, appliedSequence, image.lastSequence(), complaints, nowMs);
+    reportOf(broker).onHeartbeat(broker, appliedSequence, image.lastSequence(), complaints, nowMs);
+  }
+
+  private BrokerReport reportOf(BrokerImage broker) {
+    return reports.compute(
+        broker.id(),
+        (same, old) ->
+            old != null && old.epoch == broker.epoch()
+                ? old
+                : new BrokerReport(broker.epoch(), unitMs));
   }
 
   public Result diagnose(ClusterImage image, long nowMs) {
-    reports.entrySet().removeIf(each -> !image.hasBroker(each.getKey(), each.getValue().epoch));
+    reports.keySet().retainAll(image.brokers().keySet());
+    image.brokers().values().forEach(each -> reportOf(each).observe(each));
     return new Round(image, nowMs).run();
+  }
+
+  /** Whether a follower has just reported that this broker serves it on time. */
+  public boolean isServing(int leader, long nowMs) {
+    return reports.values().stream()
+        .anyMatch(each -> !each.isLate(nowMs) && each.vouchesFor(leader));
+  }
+
+  /**
+   * Whether the controller's own broker is a suspect, because its fetches stall at several leaders
+   * that serve others. The heartbeats that could confirm that must use the same links.
+   */
+  public boolean suspectsOwnLinks(long nowMs) {
+    BrokerReport own = reports.get(controller);
+    if (own == null
+        || own.complaints.stalls().stream().anyMatch(each -> each.cause() == Cause.PAUSES)) {
+      return false;
+    }
+    List<Integer> peers =
+        own.complaints.stalls().stream()
+            .map(Stall::peer)
+            .distinct()
+            .filter(this::isCleared)
+            .toList();
+    return peers.size() > 1
+        && own.stalledMs(each -> peers.contains(each.peer()), nowMs - 2 * unitMs) >= unitMs / 2;
+  }
+
+  private boolean isCleared(int leader) {
+    return reports.values().stream().anyMatch(each -> each.isActive && each.vouchesFor(leader));
   }
 
   private final class Round {
@@ -90,7 +124,7 @@ public final class Diagnosis {
       this.image = image;
       this.nowMs = nowMs;
       this.windowMs = nowMs - 2 * unitMs;
-      active.keySet().removeIf(id -> !image.brokers().get(id).active());
+      active.values().removeIf(each -> !each.isActive);
     }
 
     Result run() {
@@ -177,10 +211,6 @@ public final class Diagnosis {
       }
     }
 
-    private boolean isCleared(int leader) {
-      return active.values().stream().anyMatch(each -> each.vouchesFor(leader));
-    }
-
     private boolean isDegraded(int broker) {
       return Degradation.worstOf(image, broker).stage() == Degradation.Stage.DEGRADED;
     }
@@ -189,7 +219,7 @@ public final class Diagnosis {
       Map<Link, Long> stalled = new HashMap<>();
       active.forEach(
           (follower, report) -> {
-            for (Complaints.Stall stall : report.complaints.stalls()) {
+            for (Stall stall : report.complaints.stalls()) {
               if (active.containsKey(stall.peer())) {
                 stalled.computeIfAbsent(new Link(follower, stall.peer()), this::stalledMs);
               }
@@ -210,7 +240,7 @@ public final class Diagnosis {
       long sinceMs = Math.max(windowMs, Math.max(follower.inactiveUntilMs, leader.inactiveUntilMs));
       long stalledMs = follower.stalledMs(each -> each.peer() == link.leader, sinceMs);
       boolean isOpen =
-          nowMs - leader.heardMs > unitMs / 2
+          leader.isLate(nowMs)
               || !isCleared(link.leader)
                   && active.values().stream().anyMatch(each -> each.mayVouchFor(link.leader));
       return isOpen ? Math.min(stalledMs, unitMs / 2) : stalledMs;

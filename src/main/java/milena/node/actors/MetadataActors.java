@@ -20,6 +20,7 @@ import milena.broker.controller.ControllerCounts;
 import milena.broker.controller.ControllerFactory;
 import milena.broker.controller.ControllerGateway;
 import milena.broker.controller.ControllerGauges;
+import milena.broker.controller.ControllerHandOver;
 import milena.broker.controller.ControllerSettings;
 import milena.broker.controller.MetadataSubscriber;
 import milena.broker.controller.NodeProbe;
@@ -103,13 +104,18 @@ final class MetadataActors {
             setup.config().remarks().tell(settings.read(now));
           }
         });
+    // The blocking dispatcher's threads may all wait for a hung disk.
+    Executor requests =
+        context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(NodeCore.REQUESTS));
+    var handOver = new ControllerHandOver(config.nodeId(), log, requests, MetadataActors::steadyMs);
     return new NodeCore(
         context.getSystem(),
         config,
         log,
         images,
         settings,
-        spawnUrgent(gateway(log, founding), ControllerGateway.NAME),
+        spawnUrgent(gateway(log, founding, handOver), ControllerGateway.NAME),
+        handOver,
         blocking,
         ConcurrentHashMap.newKeySet(),
         metrics(log),
@@ -187,7 +193,8 @@ final class MetadataActors {
         MetadataFollower.NAME);
   }
 
-  private Behavior<Controller.Command> gateway(MetadataLog log, List<MetadataEvent> founding) {
+  private Behavior<Controller.Command> gateway(
+      MetadataLog log, List<MetadataEvent> founding, ControllerHandOver handOver) {
     controllerSettings =
         new ControllerSettings(
             config,
@@ -203,10 +210,11 @@ final class MetadataActors {
             ControllerFactory.of(
                 controllerSettings,
                 new SettingsRules(config, setup.features().groupPlugins().streams().names()),
-                () -> System.nanoTime() / 1_000_000,
+                MetadataActors::steadyMs,
                 new SecureRandom(),
                 probe,
-                counts),
+                counts,
+                handOver::onDiagnosis),
             Duration.ofMillis(config.quorum().requestTimeoutMs()),
             voter -> peers.gateway(context.getSystem(), voter),
             probe));
@@ -289,5 +297,9 @@ final class MetadataActors {
   private <T> ActorRef<T> watched(ActorRef<T> part) {
     context.watch(part);
     return part;
+  }
+
+  private static long steadyMs() {
+    return System.nanoTime() / 1_000_000;
   }
 }

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import milena.broker.controller.Controller;
+import milena.broker.controller.ControllerHandOver;
 import milena.broker.logging.RateLimitedLog;
 import milena.broker.membership.ClusterMember;
 import milena.broker.partition.PartitionRegistry;
@@ -44,6 +45,7 @@ public record NodeCore(
     ImageSource images,
     EffectiveSettings settings,
     ActorRef<Controller.Command> controller,
+    ControllerHandOver handOver,
     Executor blocking,
     Set<Integer> refusing,
     Metrics metrics,

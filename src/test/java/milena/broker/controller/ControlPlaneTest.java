@@ -89,7 +89,8 @@ public class ControlPlaneTest extends JUnitSuite {
                       () -> System.nanoTime() / 1_000_000,
                       new Random(1),
                       node -> CompletableFuture.completedFuture(false),
-                      new ControllerCounts()),
+                      new ControllerCounts(),
+                      any -> {}),
                   TIMEOUT));
       lifecycle =
           kit.spawn(

@@ -88,7 +88,8 @@ public abstract class ControllerFixture extends JUnitSuite {
             () -> nowMs.addAndGet(stepMs.get()),
             new Random(1),
             node -> CompletableFuture.completedFuture(false),
-            counts);
+            counts,
+            any -> {});
     gateway =
         kit.spawn(
             TestSystems.gateway(

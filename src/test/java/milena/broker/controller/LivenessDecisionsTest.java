@@ -1,6 +1,7 @@
 package milena.broker.controller;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.time.Duration;
@@ -56,7 +57,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
       liveness.announce(image, member, FormatVersion.LATEST);
       boolean isRemoved =
           image
-              .applyAll(liveness.check(image, silentForLong::add).events())
+              .applyAll(liveness.check(image, any -> false, silentForLong::add).events())
               .membership()
               .isGone(20);
       assertEquals("after " + ms + " ms", ms == 15_000, isRemoved);
@@ -76,7 +77,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
       assertEquals(
           "after " + ms + " ms",
           ms < 35_000,
-          liveness.check(image, silentForLong::add).events().isEmpty());
+          liveness.check(image, any -> false, silentForLong::add).events().isEmpty());
       assertEquals(ms < 35_000 ? List.of() : List.of(1), silentForLong);
     }
   }
@@ -95,7 +96,20 @@ public class LivenessDecisionsTest extends JUnitSuite {
       assertEquals(
           "after " + ms + " ms",
           ms < 4_800,
-          liveness.check(image, silentForLong::add).events().isEmpty());
+          liveness.check(image, any -> false, silentForLong::add).events().isEmpty());
+    }
+  }
+
+  @Test
+  public void aSilentBrokerThatServesItsFollowersPutsTheControllerInDoubtBeforeItIsFenced() {
+    ClusterImage image = Images.brokers(1);
+    heartbeat(image, 1);
+    for (int ms = 0; ms <= 3_800; ms += 100) {
+      nowMs.set(ms);
+      boolean isFenced = !liveness.check(image, any -> true, any -> {}).events().isEmpty();
+      assertEquals("after " + ms + " ms", ms == 3_800, isFenced);
+      assertEquals(ms >= 800, liveness.hasLostServingBroker(image, any -> true));
+      assertFalse(liveness.hasLostServingBroker(image, any -> false));
     }
   }
 
@@ -119,7 +133,9 @@ public class LivenessDecisionsTest extends JUnitSuite {
         liveness.announce(image, waiting, FormatVersion.LATEST);
       }
       assertEquals(
-          "after " + ms + " ms", List.of(), liveness.check(image, silentForLong::add).events());
+          "after " + ms + " ms",
+          List.of(),
+          liveness.check(image, any -> false, silentForLong::add).events());
     }
   }
 
@@ -144,7 +160,9 @@ public class LivenessDecisionsTest extends JUnitSuite {
       nowMs.set(ms);
       heartbeat(image, 1);
       assertEquals(
-          "after " + ms + " ms", List.of(), liveness.check(image, silentForLong::add).events());
+          "after " + ms + " ms",
+          List.of(),
+          liveness.check(image, any -> false, silentForLong::add).events());
     }
   }
 
@@ -153,7 +171,10 @@ public class LivenessDecisionsTest extends JUnitSuite {
     ClusterImage image = Images.brokers(1);
     for (int check = 0; check < 7; check++) {
       nowMs.addAndGet(SESSION.toMillis() / 2);
-      assertEquals("check " + check, List.of(), liveness.check(image, silentForLong::add).events());
+      assertEquals(
+          "check " + check,
+          List.of(),
+          liveness.check(image, any -> false, silentForLong::add).events());
     }
   }
 
@@ -168,7 +189,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
     ClusterImage image = Images.brokers(3);
     long beganMs = nowMs.get();
     IntStream.rangeClosed(1, 3).forEach(broker -> heartbeat(image, broker));
-    while (liveness.check(image, silentForLong::add).events().isEmpty()) {
+    while (liveness.check(image, any -> false, silentForLong::add).events().isEmpty()) {
       nowMs.addAndGet(50);
       IntStream.of(live).forEach(broker -> heartbeat(image, broker));
     }

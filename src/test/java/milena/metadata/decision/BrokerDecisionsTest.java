@@ -271,12 +271,17 @@ public class BrokerDecisionsTest extends JUnitSuite {
   public void silenceEndsASession() {
     BrokerSessions sessions = new BrokerSessions(3_000, 10_000, -1);
     assertEquals(
-        "a new controller gives all a full session", List.of(), sessions.expired(two, 12_999));
+        "a new controller gives all a full session",
+        List.of(),
+        sessions.expired(two, any -> false, 12_999));
     sessions.heard(1, 101, 5, 12_000);
-    assertEquals(List.of(two.brokers().get(2)), sessions.expired(two, 13_000));
+    assertEquals(List.of(two.brokers().get(2)), sessions.expired(two, any -> false, 13_000));
+    assertEquals("it serves its followers", List.of(), sessions.expired(two, any -> true, 15_999));
+    assertTrue(sessions.expired(two, any -> true, 16_000).contains(two.brokers().get(2)));
     assertTrue(sessions.alive(two.brokers().get(1), 14_999));
     assertFalse(sessions.alive(two.brokers().get(1), 15_000));
-    ClusterImage image = Images.after(two, decisions.fence(two, sessions.expired(two, 13_000)));
+    ClusterImage image =
+        Images.after(two, decisions.fence(two, sessions.expired(two, any -> false, 13_000)));
     assertTrue(image.brokers().get(2).fenced());
     assertEquals(List.of(1), image.topic("t").partition(0).isr());
     assertTrue(decisions.fence(image, List.of(two.brokers().get(2))).events().isEmpty());
@@ -286,10 +291,10 @@ public class BrokerDecisionsTest extends JUnitSuite {
   public void thePreviousControllerHasHalfASession() {
     BrokerSessions sessions = new BrokerSessions(3_000, 10_000, 2);
     sessions.heard(1, 101, 5, 11_000);
-    assertEquals(List.of(), sessions.expired(two, 11_499));
-    assertEquals(List.of(two.brokers().get(2)), sessions.expired(two, 11_500));
+    assertEquals(List.of(), sessions.expired(two, any -> false, 11_499));
+    assertEquals(List.of(two.brokers().get(2)), sessions.expired(two, any -> false, 11_500));
     sessions.heard(2, 102, 5, 11_500);
-    assertEquals(List.of(), sessions.expired(two, 12_999));
+    assertEquals(List.of(), sessions.expired(two, any -> false, 12_999));
   }
 
   @Test

@@ -388,6 +388,27 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
+  public void aFencingCountsEvenIfThisControllerHadNotHeardTheBroker() {
+    diagnosis.diagnose(image, nowMs);
+    fenceBriefly(3);
+    pass(10_000);
+    fenceBriefly(3);
+    pass(STEP_MS);
+    assertEquals(Map.of(3, Cause.CONTROLLER), degraded());
+  }
+
+  @Test
+  public void onlyACurrentReportShowsThatABrokerServes() {
+    served.put(3, List.of(2));
+    pass(STEP_MS);
+    assertTrue(diagnosis.isServing(2, nowMs));
+    assertFalse(diagnosis.isServing(2, nowMs + UNIT_MS));
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(STEP_MS);
+    assertFalse(diagnosis.isServing(2, nowMs));
+  }
+
+  @Test
   public void metadataThatIsStuckDegradesOneBrokerButNotAll() {
     List.of(2, 3).forEach(broker -> stuckAtSequence.put(broker, 1L));
     pass(10_000);
