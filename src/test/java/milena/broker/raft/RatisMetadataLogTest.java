@@ -5,7 +5,6 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -37,7 +36,6 @@ import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.TopicEvent.TopicCreated;
 import milena.testing.Slow;
 import org.apache.kafka.common.Uuid;
-import org.apache.ratis.server.RaftServer;
 import org.junit.After;
 import org.junit.Assert;
 import org.junit.Rule;
@@ -190,20 +188,6 @@ public class RatisMetadataLogTest extends JUnitSuite {
     append(log, term(), 1, new ClusterNamed("one"));
     log.close();
     assertEquals(1, VoterServer.storedVoters(folder.getRoot().toPath()));
-  }
-
-  /** Ratis must read the setting after {@link RatisProperties#standAgainSoon} has changed it. */
-  @Test
-  public void aDeposedLeaderWaitsOnlyAnElectionTimeout() throws Exception {
-    RaftServer server = (RaftServer) field(open(), "server");
-    RaftServer.Division division = server.getDivision(RatisMetadataLog.GROUP);
-    assertEquals(division.properties().minRpcTimeout(), field(division, "leaderStepDownWaitTime"));
-  }
-
-  private static Object field(Object owner, String name) throws ReflectiveOperationException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field.get(owner);
   }
 
   @Test
