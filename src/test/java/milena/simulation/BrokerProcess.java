@@ -134,7 +134,8 @@ final class BrokerProcess implements ImageSource {
       onDisk(() -> {});
     }
     return stalls.complaints(
-        directory.space().isFull() ? List.of(directory.id()) : List.of(), world.patience.stallMs());
+        directory.space().stallsWrites() ? List.of(directory.id()) : List.of(),
+        world.patience.stallMs());
   }
 
   /** Models {@code LinkCheck}. */

@@ -1,11 +1,14 @@
 package milena.simulation;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import milena.log.disk.DiskSpace;
+import milena.metadata.Degradation;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.apache.kafka.common.protocol.Errors;
@@ -57,6 +60,21 @@ public class LastingFaultSimulationTest extends JUnitSuite {
       } catch (Violation e) {
         throw new AssertionError(fault + " in world " + i, e);
       }
+    }
+  }
+
+  @Test
+  public void aSmallDiskIsDegradedWhenAFetchDoesNotFitAboveItsReserve() {
+    try (Trial trial = new Trial(seeds.seed(), true)) {
+      SimulatedBroker follower = trial.world.broker(2);
+      DiskSpace space = follower.process().directory.space();
+      follower.disk.leaveFree(50_000);
+      trial.pass(2_000);
+      assertFalse(Degradation.affects(trial.world.quorum.image(), follower.id));
+      assertFalse(space.admit(DiskSpace.Writer.FOLLOWER, 50_000));
+      trial.pass(2_000);
+      assertFalse(space.isFull());
+      assertTrue(Degradation.affects(trial.world.quorum.image(), follower.id));
     }
   }
 

@@ -77,6 +77,9 @@ public final class DiskSpace {
   private volatile FileStore store;
   private volatile Measurement last = new Measurement(Optional.empty(), UNKNOWN_BYTES, 0, 0, 0);
 
+  /** The size of the last write that a follower could not make. */
+  private volatile long delayedBytes;
+
   public DiskSpace(Path directory) {
     this.directory = directory;
   }
@@ -97,6 +100,9 @@ public final class DiskSpace {
     if (spareBytes <= 0
         || writer != Writer.COORDINATOR && usedBytes > Math.max(shareBytes, now.reserveBytes / 8)
         || usedBytes + bytes > now.freeBytes - now.limitBytes(Writer.COORDINATOR)) {
+      if (writer == Writer.FOLLOWER) {
+        delayedBytes = bytes;
+      }
       return false;
     }
     admittedBytes.addAndGet(bytes);
@@ -107,6 +113,12 @@ public final class DiskSpace {
   public boolean isFull() {
     Measurement now = last;
     return now.freeBytes <= now.reserveBytes;
+  }
+
+  /** On a small disk, a follower's write may not fit although the disk is not full yet. */
+  public boolean stallsWrites() {
+    Measurement now = last;
+    return isFull() || delayedBytes > now.freeBytes - now.limitBytes(Writer.COORDINATOR);
   }
 
   /** As of the last measurement; empty if that has failed. */

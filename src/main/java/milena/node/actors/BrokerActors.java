@@ -260,7 +260,7 @@ public final class BrokerActors {
                     core.images(),
                     registration,
                     config.problems().outages(),
-                    () -> directoriesWhere(DiskSpace::isFull),
+                    () -> directoriesWhere(DiskSpace::stallsWrites),
                     new LeaderReleases(host))),
             "lifecycle",
             DispatcherSelector.fromConfig(NodeCore.HEARTBEATS));
