@@ -6,7 +6,6 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.IntStream;
 import milena.log.disk.DiskSpace;
 import milena.metadata.Degradation;
 import milena.testing.SeedRule;
@@ -30,9 +29,6 @@ public class LastingFaultSimulationTest extends JUnitSuite {
 
   /** The wrong end of a link may be degraded first. */
   private static final long PAUSED_MAX_MS = 15_000;
-
-  /** The time after which Kafka removes a follower from the ISR, on the slowest clock. */
-  private static final long LAG_MAX_MS = (long) (30_000 / Clock.RATE_MIN);
 
   private static final int ELECTIONS_MAX = 4;
 
@@ -151,43 +147,13 @@ public class LastingFaultSimulationTest extends JUnitSuite {
 
     void requireWritesUnder(LastingFault fault) {
       fault.inject(world, victim);
-      long pausedMaxMs = fault == LastingFault.CUT_LINKS ? pausedMaxMsOfCuts() : PAUSED_MAX_MS;
       pass(FAULT_MS);
       onResponse(Errors.NONE);
-      if (pausedMs > pausedMaxMs || elections() > ELECTIONS_MAX) {
+      if (pausedMs > PAUSED_MAX_MS || elections() > ELECTIONS_MAX) {
         throw new Violation(
             "TakesWrites",
             "paused for %d ms with %s: %s".formatted(pausedMs, victim, world.decided(0)));
       }
-    }
-
-    /** A leader must not be replaced in two cases, so writes stall as they do in Kafka. */
-    private long pausedMaxMsOfCuts() {
-      Network network = world.network;
-      long cutFollowers =
-          world.brokers().stream()
-              .filter(each -> each != victim)
-              .filter(
-                  each ->
-                      network.losesMessage(each.id, victim.id)
-                          || network.losesMessage(victim.id, each.id))
-              .count();
-      if (world.decided(0).leader() != victim.id || cutFollowers == 0) {
-        return PAUSED_MAX_MS;
-      }
-      boolean hearsNoRequestForAHandover =
-          IntStream.range(0, SimulatedQuorum.VOTERS)
-              .filter(voter -> world.quorum.controllerOn(voter) != null)
-              .map(Network::controller)
-              .anyMatch(
-                  id ->
-                      network.losesMessage(id, victim.id) && !network.losesMessage(victim.id, id));
-      if (hearsNoRequestForAHandover) {
-        return Long.MAX_VALUE;
-      }
-      int brokers = world.brokers().size();
-      boolean isClearedAgainstHalfOfAll = cutFollowers < brokers - 1 && 2 * cutFollowers >= brokers;
-      return PAUSED_MAX_MS + (isClearedAgainstHalfOfAll ? LAG_MAX_MS : 0);
     }
 
     int elections() {

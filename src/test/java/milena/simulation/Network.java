@@ -35,10 +35,6 @@ final class Network {
     return cut.contains(new Link(from, to));
   }
 
-  boolean losesMessage(int from, int to) {
-    return delayMs.applyAsInt(from, to) == LOST || isCut(from, to);
-  }
-
   /** What is sent arrives once or never. */
   void send(int from, int to, Runnable arrives) {
     int extraMs = delayMs.applyAsInt(from, to);
@@ -69,7 +65,7 @@ final class Network {
     int rest = bytes - Math.max(1, bytesPerSecond.applyAsInt(from, to) / (1_000 / PACKET_MS));
     if (rest <= 0) {
       send(from, to, arrives);
-    } else if (!losesMessage(from, to)) {
+    } else if (!isCut(from, to) && delayMs.applyAsInt(from, to) != LOST) {
       onPacket.run();
       happenings.in(PACKET_MS, () -> stream(from, to, rest, onPacket, arrives));
     }
