@@ -208,6 +208,35 @@ public class ShutdownIT extends JUnitSuite {
     await(running.second());
   }
 
+  /** Otherwise the next phase could terminate the stream first, which fails its partitions. */
+  @Test
+  public void aShutdownInTheLastPhaseWaitsForABusyStream() throws Exception {
+    start("");
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    CompletableFuture<Done> busy = new CompletableFuture<>();
+    CompletableFuture<Boolean> wasDone = new CompletableFuture<>();
+    Control control =
+        Consumer.plainPartitionedSource(consuming(), Subscriptions.topics(topic))
+            .to(
+                Sink.foreach(
+                    pair -> {
+                      busy.complete(Done.done());
+                      await(wasDone);
+                    }))
+            .run(system);
+    await(busy);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
+        "stop",
+        () -> {
+          CompletionStage<Done> result = control.shutdown();
+          wasDone.complete(result.toCompletableFuture().isDone());
+          return result;
+        });
+    terminate();
+    assertFalse(await(wasDone));
+  }
+
   @Test
   public void aTaskOfTheLastPhaseCanStillDrain() throws Exception {
     start("");

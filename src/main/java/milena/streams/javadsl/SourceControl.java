@@ -44,7 +44,7 @@ record SourceControl(SessionControl session) implements Consumer.Control {
   }
 
   private CompletionStage<Done> close(SourceEnd how) {
-    session.end(how);
-    return isShutdown();
+    // The session may be over already, while the stage still runs.
+    return session.end(how).thenCompose(stopped -> isShutdown());
   }
 }
