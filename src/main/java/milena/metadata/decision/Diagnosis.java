@@ -1,6 +1,9 @@
 package milena.metadata.decision;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static milena.metadata.Degradation.WHOLE_BROKER;
+import static milena.metadata.decision.DegradationDecisions.isMinority;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -133,7 +136,7 @@ public final class Diagnosis {
       if (!suspects.contains(controller)) {
         active.forEach(this::checkMetadata);
       }
-      boolean isWidespread = !DegradationDecisions.isMinority(image, suspects.size());
+      boolean isWidespread = !isMinority(image, suspects.size());
       return new Result(findings, isWidespread);
     }
 
@@ -168,10 +171,11 @@ public final class Diagnosis {
     }
 
     /**
-     * Blames the broker with the most stalled links, and repeats for the rest. A leader that serves
-     * another follower on time is cleared. Otherwise either end may be at fault, so nobody is
-     * blamed for a follower outside the ISR. Of two equal ends, the leader is blamed, because
-     * moving leadership helps even where the ISR can't shrink.
+     * Blames the broker with the most stalled links, and repeats for the rest. Stalled metadata
+     * counts as a link with the controller. A leader that serves another follower on time is
+     * cleared, unless half of the brokers accuse it. Otherwise either end may be at fault, so
+     * nobody is blamed for a follower outside the ISR. Of two equal ends, the leader is blamed,
+     * because moving leadership helps even where the ISR can't shrink.
      */
     private void checkLinks() {
       Map<Link, Long> stalled = stalledLinks();
@@ -180,10 +184,12 @@ public final class Diagnosis {
         Map<Integer, Set<Integer>> peers = new HashMap<>();
         Set<Integer> accused = new HashSet<>();
         Set<Integer> candidates = new TreeSet<>();
+        Map<Integer, Long> accusers =
+            stalled.keySet().stream().collect(groupingBy(Link::leader, counting()));
         for (Link link : stalled.keySet()) {
           peers.computeIfAbsent(link.follower, any -> new TreeSet<>()).add(link.leader);
           peers.computeIfAbsent(link.leader, any -> new TreeSet<>()).add(link.follower);
-          if (isCleared(link.leader)) {
+          if (isCleared(link.leader) && isMinority(image, accusers.get(link.leader))) {
             candidates.add(link.follower);
           } else if (inSync.contains(link)) {
             candidates.add(link.follower);
@@ -191,14 +197,16 @@ public final class Diagnosis {
           }
         }
         candidates.addAll(accused);
-        peers.keySet().stream().filter(this::isDegraded).forEach(candidates::add);
+        peers.keySet().stream()
+            .filter(id -> isDegraded(id) || lacksMetadata(id))
+            .forEach(candidates::add);
         if (candidates.isEmpty()) {
           return;
         }
         int culprit =
             Collections.max(
                 candidates,
-                Comparator.comparing((Integer id) -> peers.get(id).size())
+                Comparator.comparing((Integer id) -> countLinks(id, peers.get(id)))
                     .thenComparing(this::isDegraded)
                     .thenComparing(accused::contains)
                     .thenComparing(id -> id != controller));
@@ -209,6 +217,14 @@ public final class Diagnosis {
         Subject subject = new Subject(culprit, WHOLE_BROKER);
         suspect(subject, Cause.NETWORK, List.copyOf(peers.get(culprit)), worstMs);
       }
+    }
+
+    private int countLinks(int broker, Set<Integer> peers) {
+      return peers.size() + (lacksMetadata(broker) && !peers.contains(controller) ? 1 : 0);
+    }
+
+    private boolean lacksMetadata(int broker) {
+      return !suspects.contains(controller) && active.get(broker).stuckMs >= unitMs / 2;
     }
 
     private boolean isDegraded(int broker) {

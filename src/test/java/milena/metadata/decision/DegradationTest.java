@@ -182,6 +182,27 @@ public class DegradationTest extends JUnitSuite {
   }
 
   @Test
+  public void oneFollowerCannotClearALeaderThatMostBrokersAccuse() {
+    image = cluster(5, Images.partition(2, 5, 1, 3, 4));
+    served.put(5, List.of(2));
+    List.of(1, 3, 4).forEach(follower -> stall(follower, Cause.NETWORK, 2, 60_000));
+    pass(4_000);
+    assertEquals(Map.of(2, Cause.NETWORK), degraded());
+    assertEquals(5, partition().leader());
+  }
+
+  /** It would never learn that its follower has left the ISR. */
+  @Test
+  public void aLeaderThatGetsNoMetadataIsBlamedForItsStalledLink() {
+    stuckAtSequence.put(2, image.lastSequence());
+    served.put(1, List.of(2));
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(8_000);
+    assertEquals(Map.of(2, Cause.NETWORK), degraded());
+    assertEquals(1, partition().leader());
+  }
+
+  @Test
   public void aLeaderIsNotBlamedBeforeTheFetchOfItsIdleFollowerIsDue() {
     idle.put(1, List.of(2));
     stall(3, Cause.NETWORK, 2, 60_000);
