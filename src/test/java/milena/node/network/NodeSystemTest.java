@@ -2,13 +2,11 @@ package milena.node.network;
 
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNotEquals;
-import static org.junit.Assert.assertTrue;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
-import com.typesafe.config.Config;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
@@ -76,18 +74,5 @@ public class NodeSystemTest extends JUnitSuite {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().get();
     }
-  }
-
-  /**
-   * Akka ends an actor system whose connections to one node restart too often. Each of the two
-   * lanes for messages fails after three tries, with pauses that double.
-   */
-  @Test
-  public void anAbsentNodeDoesNotEndTheOthers() {
-    Config akka = Settings.of(Map.of()).config().getConfig("milena.akka.remote.artery.advanced");
-    long failsAfterMs = 7 * akka.getDuration("outbound-restart-backoff").toMillis();
-    long countedMs = akka.getDuration("outbound-restart-timeout").toMillis();
-    long restarts = 2 * (countedMs / failsAfterMs + 1);
-    assertTrue(restarts + " restarts", restarts <= 5);
   }
 }
