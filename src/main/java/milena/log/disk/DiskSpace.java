@@ -155,6 +155,9 @@ public final class DiskSpace {
       now = read();
     }
     last = now;
+    if (!stallsWrites()) {
+      delayedBytes = 0;
+    }
   }
 
   /** Writes the ballast if it is missing and there is plenty of room. Blocks. */
