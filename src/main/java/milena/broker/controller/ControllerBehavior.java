@@ -219,8 +219,8 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
     List<MetadataEvent> events =
         term.liveness.check(image, isServing, term.handovers::onSilent).events();
     if (events.isEmpty()) {
-      boolean hasLostBroker = term.liveness.hasLostServingBroker(image, isServing);
-      events = term.degradation.check(image, hasLostBroker, term.steadyMs(), term.wallMs());
+      List<Integer> lost = term.liveness.lostServingBrokers(image, isServing);
+      events = term.degradation.check(image, lost, term.steadyMs(), term.wallMs());
     }
     if (events.isEmpty()) {
       events = term.handovers.check(image);

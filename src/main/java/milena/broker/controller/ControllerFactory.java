@@ -2,6 +2,7 @@ package milena.broker.controller;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -23,7 +24,7 @@ public interface ControllerFactory {
    * @param random chooses ids and replicas
    * @param probe tests whether a silent node is dead
    * @param counts counts what the controllers of all terms do
-   * @param onDiagnosis is told after each check whether this node's own links are suspect
+   * @param onLost is told after each check which working brokers this node doesn't hear
    */
   static ControllerFactory of(
       ControllerSettings settings,
@@ -32,7 +33,7 @@ public interface ControllerFactory {
       RandomGenerator random,
       NodeProbe probe,
       ControllerCounts counts,
-      Consumer<Boolean> onDiagnosis) {
+      Consumer<List<Integer>> onLost) {
     return (raftTerm, formerLeader) ->
         CommandQueue.create(
             counts,
@@ -46,7 +47,7 @@ public interface ControllerFactory {
                   new LivenessDecisions(
                       settings, clockMs, formerLeader, counts, heartbeats, prober);
               ControllerTerm term =
-                  new ControllerTerm(settings, rules, clockMs, random, liveness, onDiagnosis);
+                  new ControllerTerm(settings, rules, clockMs, random, liveness, onLost);
               return Behaviors.withTimers(
                   timers -> new ControllerBehavior(raftTerm, context, timers, term, counts, taken));
             });

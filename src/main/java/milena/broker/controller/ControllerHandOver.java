@@ -1,5 +1,6 @@
 package milena.broker.controller;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -27,7 +28,7 @@ public final class ControllerHandOver {
   private final MetadataLog log;
   private final Executor blocking;
   private final LongSupplier clockMs;
-  private boolean hasSuspectLinks;
+  private List<Integer> lost = List.of();
   private boolean isAttempting;
   private long nextAttemptMs = Long.MIN_VALUE;
 
@@ -47,25 +48,29 @@ public final class ControllerHandOver {
     if (leader != self) {
       nextAttemptMs = isAttempting ? clockMs.getAsLong() + REPEAT_MS : nextAttemptMs;
       isAttempting = false;
-      hasSuspectLinks = false;
-    } else if (hasHungDisk || hasSuspectLinks || Degradation.affects(log.image(), self)) {
+      lost = List.of();
+    } else if (hasHungDisk || !lost.isEmpty() || Degradation.affects(log.image(), self)) {
       attempt();
     } else {
       isAttempting = false;
     }
   }
 
-  /** A controller with a lossy link may not get the heartbeats and commits to degrade itself. */
-  public synchronized void onDiagnosis(boolean suspectsOwnLinks) {
-    hasSuspectLinks = suspectsOwnLinks;
-    if (suspectsOwnLinks) {
+  /**
+   * A controller with a lossy link would fence working brokers that it doesn't hear. They don't get
+   * the role, because the fault may be theirs.
+   */
+  public synchronized void onLost(List<Integer> brokers) {
+    lost = brokers;
+    if (!lost.isEmpty()) {
       attempt();
     }
   }
 
   private void attempt() {
     ClusterImage image = log.image();
-    IntPredicate isSuccessor = id -> id != self && isHealthy(image, id);
+    List<Integer> unheard = lost;
+    IntPredicate isSuccessor = id -> id != self && !unheard.contains(id) && isHealthy(image, id);
     if (clockMs.getAsLong() >= nextAttemptMs
         && log.voters().keySet().stream().anyMatch(isSuccessor::test)) {
       LOG.info("Node {} is impaired, so it hands over the controller's role.", self);

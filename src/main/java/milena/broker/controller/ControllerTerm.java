@@ -1,5 +1,6 @@
 package milena.broker.controller;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -53,12 +54,12 @@ public final class ControllerTerm {
       LongSupplier clockMs,
       RandomGenerator random,
       LivenessDecisions liveness,
-      Consumer<Boolean> onDiagnosis) {
+      Consumer<List<Integer>> onLost) {
     this.settings = settings;
     this.clockMs = clockMs;
     this.random = random;
     this.liveness = liveness;
-    this.degradation = new DegradationChecks(settings, onDiagnosis);
+    this.degradation = new DegradationChecks(settings, onLost);
     this.clocks = new NodeClocks(clockMs.getAsLong());
     ElectionRules electionRules = settings.elections();
     BrokerConfig.Topics defaults = settings.node().topics();

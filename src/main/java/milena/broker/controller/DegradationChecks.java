@@ -24,10 +24,10 @@ final class DegradationChecks {
   final DegradationDecisions decisions;
   private final EffectiveSettings settings;
   private final Problems problems;
-  private final Consumer<Boolean> onDiagnosis;
+  private final Consumer<List<Integer>> onLost;
 
-  DegradationChecks(ControllerSettings controller, Consumer<Boolean> onDiagnosis) {
-    this.onDiagnosis = onDiagnosis;
+  DegradationChecks(ControllerSettings controller, Consumer<List<Integer>> onLost) {
+    this.onLost = onLost;
     long unitMs = Complaints.unitMs(controller.session().toMillis());
     this.diagnosis = new Diagnosis(controller.node().nodeId(), unitMs);
     this.decisions =
@@ -37,13 +37,12 @@ final class DegradationChecks {
   }
 
   /**
-   * @param hasLostBroker whether a broker serves its followers, but this node doesn't hear it
+   * @param lost the brokers that serve their followers, but that this node doesn't hear
    */
-  List<MetadataEvent> check(ClusterImage image, boolean hasLostBroker, long nowMs, long wallMs) {
+  List<MetadataEvent> check(ClusterImage image, List<Integer> lost, long nowMs, long wallMs) {
     boolean isEnabled = settings.read(image).config().degradesBrokers();
     Diagnosis.Result found = diagnosis.diagnose(image, nowMs);
-    boolean suspectsOwnLinks = hasLostBroker || diagnosis.suspectsOwnLinks(nowMs);
-    onDiagnosis.accept(isEnabled && !found.isWidespread() && suspectsOwnLinks);
+    onLost.accept(isEnabled && !found.isWidespread() ? lost : List.of());
     List<MetadataEvent> events =
         isEnabled ? decisions.decide(image, found, nowMs, wallMs) : decisions.endAutomatic(image);
     if (events.isEmpty()) {

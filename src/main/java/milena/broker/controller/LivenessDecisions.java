@@ -173,9 +173,9 @@ final class LivenessDecisions {
     return fence(image, silent, "silent for " + Seconds.text(session));
   }
 
-  /** Whether a broker works, although its heartbeats have stopped arriving here. */
-  boolean hasLostServingBroker(ClusterImage image, IntPredicate isServing) {
-    return sessions.lost(image, clockMs.getAsLong()).anyMatch(each -> isServing.test(each.id()));
+  /** The brokers that work, although their heartbeats have stopped arriving here. */
+  List<Integer> lostServingBrokers(ClusterImage image, IntPredicate isServing) {
+    return sessions.lost(image, clockMs.getAsLong()).filter(isServing::test).toList();
   }
 
   private void renewSession(ClusterImage image, QueuedHeartbeats.Sender sender) {

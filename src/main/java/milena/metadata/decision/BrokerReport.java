@@ -66,8 +66,10 @@ final class BrokerReport {
   /**
    * The time that some of its stalls cover since then. One that is over counts for two thirds of a
    * unit at most, so a single hiccup never suffices, however long it was.
+   *
+   * @param mayBeHiccup whether one that goes on counts as if it were over
    */
-  long stalledMs(Predicate<Stall> which, long sinceMs) {
+  long stalledMs(Predicate<Stall> which, long sinceMs, boolean mayBeHiccup) {
     List<Stall> newestFirst =
         complaints.stalls().stream()
             .filter(which)
@@ -81,7 +83,8 @@ final class BrokerReport {
         beganMsAgo = Math.max(beganMsAgo, newestFirst.get(i++).beganMsAgo());
       }
       long lengthMs = Math.min(beganMsAgo, heardMs - sinceMs) - Math.max(0, endedMsAgo);
-      sumMs += Math.max(0, endedMsAgo < 0 ? lengthMs : Math.min(lengthMs, 2 * unitMs / 3));
+      long limitMs = endedMsAgo < 0 && !mayBeHiccup ? Long.MAX_VALUE : 2 * unitMs / 3;
+      sumMs += Math.max(0, Math.min(lengthMs, limitMs));
     }
     return sumMs;
   }

@@ -77,9 +77,14 @@ public final class BrokerSessions {
         .toList();
   }
 
-  /** The brokers that this controller has heard, but not for a whole session. */
-  public Stream<BrokerImage> lost(ClusterImage image, long nowMs) {
-    return silent(image, sessionMs, nowMs).filter(broker -> sessions.containsKey(broker.id()));
+  /**
+   * The brokers that this controller has heard, but not for a whole session. The previous
+   * controller's is left out: it has probably given way because of its links.
+   */
+  public Stream<Integer> lost(ClusterImage image, long nowMs) {
+    return silent(image, sessionMs, nowMs)
+        .map(BrokerImage::id)
+        .filter(id -> id != formerLeader && sessions.containsKey(id));
   }
 
   private Stream<BrokerImage> silent(ClusterImage image, long forMs, long nowMs) {

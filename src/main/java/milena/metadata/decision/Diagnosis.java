@@ -91,30 +91,6 @@ public final class Diagnosis {
         .anyMatch(each -> !each.isLate(nowMs) && each.vouchesFor(leader));
   }
 
-  /**
-   * Whether the controller's own broker is a suspect, because its fetches stall at several leaders
-   * that serve others. The heartbeats that could confirm that must use the same links.
-   */
-  public boolean suspectsOwnLinks(long nowMs) {
-    BrokerReport own = reports.get(controller);
-    if (own == null
-        || own.complaints.stalls().stream().anyMatch(each -> each.cause() == Cause.PAUSES)) {
-      return false;
-    }
-    List<Integer> peers =
-        own.complaints.stalls().stream()
-            .map(Stall::peer)
-            .distinct()
-            .filter(this::isCleared)
-            .toList();
-    return peers.size() > 1
-        && own.stalledMs(each -> peers.contains(each.peer()), nowMs - 2 * unitMs) >= unitMs / 2;
-  }
-
-  private boolean isCleared(int leader) {
-    return reports.values().stream().anyMatch(each -> each.isActive && each.vouchesFor(leader));
-  }
-
   private final class Round {
     private final ClusterImage image;
     private final long nowMs;
@@ -144,10 +120,11 @@ public final class Diagnosis {
       for (Uuid full : report.complaints.fullDirectories()) {
         findings.add(new Finding(new Subject(id, full), Cause.DISK_FULL, List.of(), true));
       }
-      long pausedMs = report.stalledMs(each -> each.cause() == Cause.PAUSES, windowMs);
+      long pausedMs = report.stalledMs(each -> each.cause() == Cause.PAUSES, windowMs, false);
       if (!suspect(new Subject(id, WHOLE_BROKER), Cause.PAUSES, List.of(), pausedMs)) {
         for (Uuid directory : image.brokers().get(id).directories()) {
-          long slowMs = report.stalledMs(each -> each.directory().equals(directory), windowMs);
+          long slowMs =
+              report.stalledMs(each -> each.directory().equals(directory), windowMs, false);
           suspect(new Subject(id, directory), Cause.DISK_SLOW, List.of(), slowMs);
         }
       }
@@ -219,6 +196,10 @@ public final class Diagnosis {
       }
     }
 
+    private boolean isCleared(int leader) {
+      return active.values().stream().anyMatch(each -> each.vouchesFor(leader));
+    }
+
     private int countLinks(int broker, Set<Integer> peers) {
       return peers.size() + (lacksMetadata(broker) && !peers.contains(controller) ? 1 : 0);
     }
@@ -247,18 +228,18 @@ public final class Diagnosis {
     }
 
     /**
-     * A stall isn't confirmed while evidence is to come: a silent leader can report a pause only
-     * afterwards, and an idle follower can clear it only when its fetch is due.
+     * A stall isn't confirmed while evidence is to come: a silent leader may be in a single pause,
+     * and an idle follower can clear it only when its fetch is due.
      */
     private long stalledMs(Link link) {
       BrokerReport follower = active.get(link.follower);
       BrokerReport leader = active.get(link.leader);
       long sinceMs = Math.max(windowMs, Math.max(follower.inactiveUntilMs, leader.inactiveUntilMs));
-      long stalledMs = follower.stalledMs(each -> each.peer() == link.leader, sinceMs);
+      long stalledMs =
+          follower.stalledMs(each -> each.peer() == link.leader, sinceMs, leader.isLate(nowMs));
       boolean isOpen =
-          leader.isLate(nowMs)
-              || !isCleared(link.leader)
-                  && active.values().stream().anyMatch(each -> each.mayVouchFor(link.leader));
+          !isCleared(link.leader)
+              && active.values().stream().anyMatch(each -> each.mayVouchFor(link.leader));
       return isOpen ? Math.min(stalledMs, unitMs / 2) : stalledMs;
     }
 

@@ -214,7 +214,7 @@ final class MetadataActors {
                 new SecureRandom(),
                 probe,
                 counts,
-                handOver::onDiagnosis),
+                handOver::onLost),
             Duration.ofMillis(config.quorum().requestTimeoutMs()),
             voter -> peers.gateway(context.getSystem(), voter),
             probe));

@@ -38,7 +38,7 @@ public class ControllerHandOverTest extends JUnitSuite {
 
   @Test
   public void aHealthyControllerKeepsItsRole() {
-    handOver.onDiagnosis(false);
+    handOver.onLost(List.of());
     handOver.check(SELF, false);
     assertEquals(List.of(), attempts);
   }
@@ -46,12 +46,18 @@ public class ControllerHandOverTest extends JUnitSuite {
   @Test
   public void suspectLinksPassTheRoleOnlyToAnUnfencedVoter() {
     fence(2);
-    handOver.onDiagnosis(true);
+    handOver.onLost(List.of(4));
     assertEquals(List.of(List.of(3)), attempts);
     fence(3);
     nowMs += 10_000;
-    handOver.onDiagnosis(true);
+    handOver.onLost(List.of(4));
     assertEquals(1, attempts.size());
+  }
+
+  @Test
+  public void aVoterThatIsNotHeardDoesNotGetTheRole() {
+    handOver.onLost(List.of(2));
+    assertEquals(List.of(List.of(3)), attempts);
   }
 
   @Test
@@ -64,13 +70,13 @@ public class ControllerHandOverTest extends JUnitSuite {
 
   @Test
   public void aRoleThatComesBackStaysForAMinute() {
-    handOver.onDiagnosis(true);
+    handOver.onLost(List.of(4));
     handOver.check(2, false);
     nowMs += 59_000;
-    handOver.onDiagnosis(true);
+    handOver.onLost(List.of(4));
     assertEquals(1, attempts.size());
     nowMs += 1_000;
-    handOver.onDiagnosis(true);
+    handOver.onLost(List.of(4));
     assertEquals(2, attempts.size());
   }
 

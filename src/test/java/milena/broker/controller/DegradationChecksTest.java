@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.config.TestSettings;
@@ -29,7 +28,6 @@ public class DegradationChecksTest extends JUnitSuite {
           List.of(), List.of(pause(4_500, 2_500), pause(2_000, 0)), List.of(), List.of());
 
   private final Problems problems = new Problems(1);
-  private final AtomicBoolean suspectsOwnLinks = new AtomicBoolean();
   private ClusterImage image = Images.brokers(4);
 
   private static Stall pause(long beganMsAgo, long endedMsAgo) {
@@ -53,28 +51,6 @@ public class DegradationChecksTest extends JUnitSuite {
     assertError("milena.degradation.enable is false", after(checks(false), Set.of(2)));
   }
 
-  @Test
-  public void aControllerSuspectsItsLinksBeforeItIsDegradedButNotForOneBrokenPeer() {
-    for (int peers = 1; peers <= 2; peers++) {
-      DegradationChecks checks = checks(true);
-      List<Integer> leaders = List.of(2, 3).subList(0, peers);
-      List<Stall> stalls =
-          leaders.stream()
-              .map(id -> new Stall(Cause.NETWORK, id, WHOLE_BROKER, 1_600, -1, false))
-              .toList();
-      Map<Integer, Complaints> reports =
-          Map.of(
-              1, new Complaints(List.of(), stalls, List.of(), List.of()),
-              4, new Complaints(List.of(), List.of(), leaders, List.of()));
-      for (int id : image.brokers().keySet()) {
-        Complaints complaints = reports.getOrDefault(id, Complaints.NONE);
-        checks.diagnosis.heard(image, id, image.lastSequence(), complaints, 0);
-      }
-      assertEquals(List.of(), checks.check(image, false, 0, 0));
-      assertEquals(peers > 1, suspectsOwnLinks.get());
-    }
-  }
-
   private DegradationChecks checks(boolean isEnabled) {
     return new DegradationChecks(
         new ControllerSettings(
@@ -85,7 +61,7 @@ public class DegradationChecksTest extends JUnitSuite {
             Policies.NONE,
             Map.of(),
             problems),
-        suspectsOwnLinks::set);
+        lost -> {});
   }
 
   private List<Problem> after(DegradationChecks checks, Set<Integer> paused) {
@@ -94,7 +70,7 @@ public class DegradationChecksTest extends JUnitSuite {
         Complaints complaints = paused.contains(id) ? PAUSED_TWICE : Complaints.NONE;
         checks.diagnosis.heard(image, id, image.lastSequence(), complaints, 0);
       }
-      image = image.applyAll(checks.check(image, false, 0, 0));
+      image = image.applyAll(checks.check(image, List.of(), 0, 0));
     }
     return problems.own();
   }

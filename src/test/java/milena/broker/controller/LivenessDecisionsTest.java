@@ -1,7 +1,6 @@
 package milena.broker.controller;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.time.Duration;
@@ -19,6 +18,7 @@ import milena.metadata.Images;
 import milena.metadata.MemberEvent.NodePresent;
 import milena.metadata.MemberNode;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
+import milena.metadata.decision.BrokerSessions;
 import milena.metadata.decision.Policies;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -108,9 +108,18 @@ public class LivenessDecisionsTest extends JUnitSuite {
       nowMs.set(ms);
       boolean isFenced = !liveness.check(image, any -> true, any -> {}).events().isEmpty();
       assertEquals("after " + ms + " ms", ms == 3_800, isFenced);
-      assertEquals(ms >= 800, liveness.hasLostServingBroker(image, any -> true));
-      assertFalse(liveness.hasLostServingBroker(image, any -> false));
+      assertEquals(
+          ms >= 800 ? List.of(1) : List.of(), liveness.lostServingBrokers(image, any -> true));
+      assertEquals(List.of(), liveness.lostServingBrokers(image, any -> false));
     }
+  }
+
+  @Test
+  public void theSilenceOfThePreviousControllerPutsNoDoubtOnItsSuccessor() {
+    ClusterImage image = Images.brokers(3);
+    BrokerSessions sessions = new BrokerSessions(3_000, 0, 2);
+    image.brokers().forEach((id, broker) -> sessions.heard(id, broker.epoch(), 0, 0));
+    assertEquals(List.of(1, 3), sessions.lost(image, 3_000).sorted().toList());
   }
 
   /** A node that waits to join makes the controller look harder at those that are there. */

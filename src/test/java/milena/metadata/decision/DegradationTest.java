@@ -57,6 +57,7 @@ public class DegradationTest extends JUnitSuite {
   private final Map<Integer, List<Integer>> idle = new HashMap<>();
 
   private Set<Integer> full = Set.of();
+  private Set<Integer> silent = Set.of();
   private long nowMs;
 
   private static ClusterImage cluster(int brokers, PartitionImage partition) {
@@ -99,6 +100,19 @@ public class DegradationTest extends JUnitSuite {
     stutter(2, 6_000);
     pass(6_000);
     assertEquals(Map.of(2, Cause.PAUSES), degraded());
+  }
+
+  /** With a lossy link, a broker's heartbeats are late just when its followers stall. */
+  @Test
+  public void aSilentLeaderIsDegradedForItsSecondStallButNotForItsFirst() {
+    pass(STEP_MS);
+    silent = Set.of(2);
+    stall(3, Cause.NETWORK, 2, 3_500);
+    pass(4_000);
+    assertEquals(Map.of(), degraded());
+    stall(3, Cause.NETWORK, 2, 60_000);
+    pass(1_500);
+    assertEquals(Map.of(2, Cause.NETWORK), degraded());
   }
 
   @Test
@@ -526,7 +540,7 @@ public class DegradationTest extends JUnitSuite {
     for (long endMs = nowMs + ms; nowMs < endMs; ) {
       nowMs += STEP_MS;
       for (int broker : image.brokers().keySet()) {
-        if (image.brokers().get(broker).fenced()) {
+        if (image.brokers().get(broker).fenced() || silent.contains(broker)) {
           continue;
         }
         long applied = stuckAtSequence.getOrDefault(broker, image.lastSequence());
