@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.membership.ClusterMember;
+import milena.broker.partition.PartitionHandle;
 import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RatisMetadataLog;
 import milena.broker.raft.StoredMetadata;
@@ -333,7 +334,15 @@ final class RunningNode implements NodeGuardian.EndListener {
     } else if (core.log().quorum().leader() < 0) {
       return Optional.of("the controllers are electing a leader");
     }
-    return stopCheck().obstacle(stopping);
+    return stopCheck().obstacle(stopping).or(this::backlog);
+  }
+
+  private Optional<String> backlog() {
+    return broker.stream()
+        .flatMap(parts -> parts.registry().all().stream())
+        .filter(PartitionHandle::hasBacklog)
+        .findAny()
+        .map(each -> "a follower of " + each.view().name() + " still lacks acknowledged records");
   }
 
   /** Why the node should not be stopped for good. A controller may become a voter at any time. */

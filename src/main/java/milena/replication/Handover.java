@@ -34,6 +34,9 @@ public final class Handover {
 
   private Set<Integer> inSync = Set.of();
 
+  /** The end of the acknowledged records when a follower last joined the ISR. */
+  private long backlogEnd;
+
   /** The log end of each replica, including the fetches that wait for the actor. */
   private final Map<Integer, Long> ends = new HashMap<>();
 
@@ -52,6 +55,7 @@ public final class Handover {
       replicatedEnd = 0;
       holdUntilNanos = NOT_HOLDING;
       nextHoldOffset = 0;
+      backlogEnd = 0;
       ends.clear();
       ends.put(leader, Long.MAX_VALUE);
     }
@@ -139,9 +143,17 @@ public final class Handover {
    * @return false if a release forbids this ISR
    */
   public synchronized boolean onInSync(Set<Integer> maximal, long replicated) {
+    backlogEnd = inSync.containsAll(maximal) ? backlogEnd : acknowledgedEnd();
     inSync = maximal;
     replicatedEnd = replicated;
     return replicated >= acknowledgedEnd || leaderEpoch > releasedEpoch;
+  }
+
+  /** Whether a member of the ISR still lacks records that were acknowledged before it joined. */
+  public synchronized boolean hasBacklog(int epoch) {
+    return epoch == leaderEpoch
+        && backlogEnd > replicatedEnd
+        && inSync.stream().anyMatch(id -> endOf(id) < backlogEnd);
   }
 
   /** The end of the records that were acknowledged with acks=1 in this epoch; -1 for none. */

@@ -33,6 +33,20 @@ public class HandoverTest extends JUnitSuite {
   }
 
   @Test
+  public void aFollowerThatJoinsHasABacklogUntilItHasWhatWasAcknowledgedBefore() {
+    handover.acknowledge(20, 10);
+    assertFalse("the usual lag", handover.hasBacklog(EPOCH));
+    handover.onInSync(Set.of(1), 20);
+    handover.acknowledge(100, 100);
+    handover.onInSync(Set.of(1, 2), 10);
+    handover.acknowledge(200, 10);
+    handover.onFollowerFetched(EPOCH, 2, 99);
+    assertTrue(handover.hasBacklog(EPOCH));
+    handover.onFollowerFetched(EPOCH, 2, 100);
+    assertFalse(handover.hasBacklog(EPOCH));
+  }
+
+  @Test
   public void anEpochCanBeReleasedBeforeItBeginsUnlessTheLastOneCannot() {
     handover.acknowledge(20, 10);
     assertFalse(handover.release(EPOCH + 1));

@@ -55,6 +55,11 @@ public interface PartitionHandle {
     return view().highWatermark() < view().log().logEndOffset();
   }
 
+  /** Whether this leader has acknowledged records that a new member of the ISR still lacks. */
+  default boolean hasBacklog() {
+    return false;
+  }
+
   /** Whether the topic's settings ask for compaction. */
   default boolean isCompacted() {
     return false;

@@ -179,6 +179,11 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   @Override
+  public boolean hasBacklog() {
+    return view().leading() && handover.hasBacklog(view().leaderEpoch());
+  }
+
+  @Override
   public void onFollowerFetched(FollowerFetched fetched) {
     handover.onFollowerFetched(fetched.leaderEpoch(), fetched.follower(), fetched.offset());
     replica.tell(fetched);

@@ -34,7 +34,7 @@ abstract class DemotionCommand extends ClientCommand {
       String rest =
           leaders == 0
               ? "It leads no partition."
-              : "It still leads %s, until a better in-sync replica has all acknowledged records."
+              : "It still leads %s, until a better in-sync replica has all acknowledged records. Reassign any that have no other replica."
                   .formatted(partitions(leaders));
       tell("Demoted broker " + broker + ". " + rest, Map.of("broker", broker, "leaders", leaders));
       exitWithProblemIf(leaders > 0);

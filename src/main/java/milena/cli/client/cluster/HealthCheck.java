@@ -165,11 +165,20 @@ final class HealthCheck {
         .forEach(each -> fenced.add(each.brokerId()));
     down.addAll(fenced);
     for (Problem problem : problems) {
-      if (problem.kind() != Kind.NODE_DOWN || down.add(problem.node())) {
+      if (problem.kind() == Kind.DISK_FAILED && isReported(Kind.NODE_DOWN, problem.node())) {
+        String text = problem.text() + " That was the node's last report.";
+        findings.add(new Problem(problem.kind(), problem.node(), text));
+      } else if (problem.kind() != Kind.NODE_DOWN || down.add(problem.node())) {
         findings.add(problem);
       }
     }
-    fenced.forEach(id -> findings.add(ERROR, "broker fenced", Problem.down(id, true).text()));
+    for (int id : fenced) {
+      String text =
+          isReported(Kind.DISK_FAILED, id) && !isReported(Kind.NODE_DOWN, id)
+              ? "Broker " + id + " is fenced. Check its disk first."
+              : Problem.down(id, true).text();
+      findings.add(ERROR, "broker fenced", text);
+    }
   }
 
   private boolean isReported(Kind kind, int node) {
