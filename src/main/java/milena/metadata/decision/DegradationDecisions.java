@@ -119,6 +119,11 @@ public final class DegradationDecisions {
 
   private void recover(
       MetadataDelta delta, Subject subject, Degradation now, long nowMs, long wallMs) {
+    int broker = subject.broker();
+    if (delta.image().brokers().get(broker).fenced()
+        && delta.image().membership().nodes().containsKey(broker)) {
+      quietSinceMs.put(subject, nowMs); // it runs, but has no evidence to give
+    }
     long quietMs = nowMs - quietSinceMs.computeIfAbsent(subject, any -> nowMs);
     if (now.stage() == Stage.DEGRADED && quietMs >= recoveryMs * now.backoff()) {
       put(delta, subject, now.onProbation(wallMs));

@@ -27,6 +27,8 @@ import milena.metadata.Degradation.Cause;
 import milena.metadata.Degradation.Stage;
 import milena.metadata.Images;
 import milena.metadata.InSyncChange;
+import milena.metadata.MemberEvent.NodePresent;
+import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent.PartitionChanged;
 import org.apache.kafka.common.protocol.Errors;
@@ -248,6 +250,19 @@ public class DegradationTest extends JUnitSuite {
             .toList());
     pass(10_000);
     assertEquals(Map.of(), Degradation.of(image, 2));
+  }
+
+  @Test
+  public void probationDoesNotBeginWhileAHungDiskKeepsItsBrokerFenced() {
+    image = image.apply(new NodePresent(new MemberNode(2, "localhost", 2, 2, true)));
+    stall(2, Cause.DISK_SLOW, NO_PEER, 60_000);
+    pass(9_000);
+    image = image.apply(new BrokerStateChanged(2, 102, true, false));
+    pass(60_000);
+    assertEquals(Map.of(2, Cause.DISK_SLOW), degraded());
+    image = image.apply(new BrokerStateChanged(2, 102, false, false));
+    pass(RECOVERY_MS);
+    assertEquals(Stage.PROBATION, Degradation.worstOf(image, 2).stage());
   }
 
   @Test
