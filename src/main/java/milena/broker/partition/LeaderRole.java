@@ -390,8 +390,19 @@ final class LeaderRole extends ReplicaRole {
           duplicate.lastOffset() + 1,
           stamped ? duplicate.timestampMs() : -1);
     } else if (outcome instanceof Rejected rejected) {
-      reject(append, rejected.error(), rejected.message());
+      reject(append, errorOf(rejected, nowMs), rejected.message());
     }
+  }
+
+  /**
+   * The missing batches may be at a successor. After a gap, a producer bumps its epoch, so the
+   * successor would not recognize its retries.
+   */
+  private Errors errorOf(Rejected rejected, long nowMs) {
+    return rejected.error() == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+            && !host.settings().isCurrent(nowMs)
+        ? Errors.NOT_LEADER_OR_FOLLOWER
+        : rejected.error();
   }
 
   private static DiskSpace.Writer writerOf(Append append) {

@@ -105,6 +105,29 @@ public class PartitionReplicaTest extends ReplicaFixture {
     assertTrue(System.nanoTime() - beganNanos >= Duration.ofSeconds(1).toNanos());
   }
 
+  /** The producer would bump its epoch, and the successor would append its retry a second time. */
+  @Test
+  public void aLeaderWithoutALeaseReportsNoGapInTheSequenceNumbers() {
+    SettingsLease lease = new SettingsLease();
+    lease.onHeartbeat(node.nowMs.get(), 0, 0, 3_000);
+    node.host.settings().confirmBy(lease);
+    ActorRef<Command> leader = node.leader(0, DEFAULT);
+    assertEquals(Errors.NONE, node.append(leader, -1, sequenced(0)).await().error());
+    assertEquals(
+        Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, node.append(leader, -1, sequenced(9)).await().error());
+    node.nowMs.addAndGet(4_000);
+    assertEquals(
+        Errors.NOT_LEADER_OR_FOLLOWER, node.append(leader, -1, sequenced(9)).await().error());
+    assertEquals(Errors.NONE, node.append(leader, -1, sequenced(1)).await().error());
+  }
+
+  private ByteBuffer sequenced(int sequence) {
+    return new BatchBuilder(Compression.NONE)
+        .producer(7, (short) 0, sequence)
+        .append(node.nowMs.get(), null, new byte[1])
+        .build();
+  }
+
   @Test
   public void aTruncationLowersTheRecoveryPoint() throws IOException {
     ActorRef<Command> replica = node.leader(0, TestSettings.topic(Map.of("flush.messages", 1)));
