@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import milena.broker.controller.Controller;
 import milena.broker.membership.ClusterMember;
+import milena.it.fixture.Await;
 import milena.metadata.ClusterImage;
 import milena.metadata.MemberNode;
 import milena.node.actors.NodeCore;
@@ -75,6 +76,35 @@ public class RemovedNodeIT extends JUnitSuite {
       try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
         admin.createTopics(List.of(new NewTopic("on-all", 3, (short) 3))).all().get();
       }
+    }
+  }
+
+  /** The controller that removed a node may restart before the node can hear of its removal. */
+  @Test
+  public void itRestartsIfOnlyAnotherVoterKnowsOfItsRemoval() throws Exception {
+    try (MilenaCluster cluster = MilenaCluster.builder().nodes(3).start()) {
+      int removed = cluster.controllerId() % 3 + 1;
+      NodeCore voter = NodeRuns.runOf(cluster.node(removed % 3 + 1)).core();
+      NodeCore before = NodeRuns.runOf(cluster.node(removed)).core();
+      long epoch = before.images().current().brokers().get(removed).epoch();
+      Member member = Cluster.get(before.system()).selfMember();
+      // They must have exchanged messages, as voters do in any election.
+      Adapter.toClassic(voter.system())
+          .actorSelection(member.address() + "/user")
+          .resolveOne(Await.LIMIT)
+          .toCompletableFuture()
+          .get();
+
+      Adapter.toClassic(voter.system())
+          .eventStream()
+          .publish(
+              new MemberRemoved(
+                  member.copy(MemberStatus.down()).copy(MemberStatus.removed()),
+                  MemberStatus.down()));
+
+      ImageWait.until(
+          voter.images(),
+          now -> now.brokers().get(removed).epoch() > epoch && now.brokers().get(removed).active());
     }
   }
 

@@ -12,16 +12,17 @@ import akka.remote.artery.ArteryTransport;
 import scala.Option;
 
 /**
- * Quarantines the removed members with which this broker has exchanged messages, so that they learn
- * of their removal. It replaces Akka's remote watcher, which quarantines all of them. For one that
- * is unknown here, remoting then tries to connect for 20 s, on every broker.
+ * Quarantines the removed members with which this node has exchanged messages, so that they learn
+ * of their removal. It replaces Akka's remote watcher, whose quarantine drops their messages
+ * without telling them. It also covers members that are unknown here, and remoting then tries to
+ * connect for 20 s, on every broker.
  */
 public final class RemovedMembers extends AbstractActor {
   private final Cluster cluster = Cluster.get(getContext().getSystem());
   private final RemoteActorRefProvider remoting =
       (RemoteActorRefProvider) ((ExtendedActorSystem) getContext().getSystem()).provider();
 
-  /** Each node that is not a controller runs one. */
+  /** Each node runs one. */
   public static Props props() {
     return Props.create(RemovedMembers.class, RemovedMembers::new);
   }

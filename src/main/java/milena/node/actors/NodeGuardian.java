@@ -257,9 +257,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         "peer-watch");
     Adapter.actorOf(getContext(), UnreachablePorts.props(core.problems()), "unreachable-ports");
     Adapter.actorOf(getContext(), FastGossip.props(hub), "gossip");
-    if (!config.isController()) {
-      Adapter.actorOf(getContext(), RemovedMembers.props(), "removed-members");
-    }
+    Adapter.actorOf(getContext(), RemovedMembers.props(), "removed-members");
     Adapter.actorOf(getContext(), CommittedDowning.props(hub), "downing");
     Adapter.actorOf(getContext(), OverdueJoins.props(hub), "overdue-joins");
     Adapter.actorOf(
