@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,7 +95,9 @@ public class CoordinatorRecoveryIT extends JUnitSuite {
             return null;
           });
 
-      assertEquals(3, other.committed(Set.of(READ)).get(READ).offset());
+      // The consumer would reuse the response to an OffsetFetch that one of its polls left pending.
+      var committed = admin.listConsumerGroupOffsets("other").partitionsToOffsetAndMetadata().get();
+      assertEquals(3, committed.get(READ).offset());
     }
   }
 
