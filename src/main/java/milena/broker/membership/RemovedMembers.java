@@ -13,9 +13,9 @@ import scala.Option;
 
 /**
  * Quarantines the removed members with which this node has exchanged messages, so that they learn
- * of their removal. It replaces Akka's remote watcher, whose quarantine drops their messages
- * without telling them. It also covers members that are unknown here, and remoting then tries to
- * connect for 20 s, on every broker.
+ * of their removal. It replaces Akka's remote watcher, which drops their messages without telling
+ * them. That watcher also quarantines unknown members, and every node then tries to connect to them
+ * for 20 s.
  */
 public final class RemovedMembers extends AbstractActor {
   private final Cluster cluster = Cluster.get(getContext().getSystem());
