@@ -2,7 +2,6 @@ package milena.simulation;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -607,11 +606,13 @@ final class ReplicationWorld {
     if (!(recoveryState(partition) instanceof Comparison comparison)) {
       return false;
     }
-    Collection<LogEnd> ends = comparison.ends().reported().values();
+    Map<Integer, LogEnd> ends = comparison.ends().reported();
+    List<LogEnd> present =
+        ends.keySet().stream().filter(id -> !broker(id).isGone()).map(ends::get).toList();
     return comparison.ends().incomplete().stream().anyMatch(id -> broker(id).isGone())
         || brokers.stream().anyMatch(SimulatedBroker::isGone)
-            && ends.stream()
-                .anyMatch(proof -> ends.stream().noneMatch(end -> end.includesCommitted(proof)));
+            && ends.values().stream()
+                .anyMatch(proof -> present.stream().noneMatch(end -> end.includesCommitted(proof)));
   }
 
   private RecoveryState recoveryState(int partition) {
