@@ -84,6 +84,10 @@ final class Invariants {
   private boolean isLastLeaderUnknown;
 
   private long deletedUpTo;
+
+  /** A leader has had neither records nor leader epochs from its log start up to this offset. */
+  private long uncomparedEnd;
+
   private boolean hasLostRecords;
 
   Invariants(ReplicationWorld world, int partition) {
@@ -305,6 +309,9 @@ final class Invariants {
     hasLostRecords |=
         leader.log().sizeInBytes() == 0 && riskyElections.higherKey(history.latest()) != null;
     history = leader.log().epochs();
+    if (history.latest() >= 0 && history.epochOf(leader.log().logStartOffset()) < 0) {
+      uncomparedEnd = Math.max(uncomparedEnd, history.starts().get(0).offset());
+    }
   }
 
   private void lose(Entry entry) {
@@ -338,6 +345,7 @@ final class Invariants {
                           && (!diverges || rival.id == choice.lastLeader()))
           && rival.hasOnDisk(missing.get(0))
           && !continuesPast(leader, missing.get(0), rival)
+          && !looksLikeOlderCopy(rival, missing.get(0), leader)
           && owed.values().stream().takeWhile(rival::has).count() > owed.size() - missing.size()) {
         throw new Violation(
             "LeaderIsComplete",
@@ -352,6 +360,21 @@ final class Invariants {
     return leader.files.get(missing.offset()) == null
         && leader.files.get(last) != null
         && last >= rival.log().logEndOffset();
+  }
+
+  /**
+   * The rival has committed an earlier epoch's record without writing, and has lost the files that
+   * show it. A copy from before the leader's later epoch would have the same files.
+   */
+  private boolean looksLikeOlderCopy(ReplicaDriver rival, Entry missing, ReplicaDriver leader) {
+    return rival.broker.hasNewDirectoryId()
+        && (rival.view() == null || rival.view().highWatermark() <= missing.offset())
+        && lastEpochOf(rival) < lastEpochOf(leader)
+        && lastEpochOf(leader) < commitEpochs.getOrDefault(missing, -1);
+  }
+
+  private static int lastEpochOf(ReplicaDriver replica) {
+    return replica.log().epochOfOffset(replica.log().logEndOffset() - 1);
   }
 
   /** The record is below the replica's high watermark; null if its files lack that offset. */
@@ -369,6 +392,8 @@ final class Invariants {
           && skipped.getOrDefault(entry.offset(), -1) != entry.epoch()) {
         throw new Violation("LogMatching", replica + " shows the uncommitted " + entry);
       }
+    } else if (fate == null && isUncompared(entry)) {
+      lose(entry);
     } else if (ledEpoch >= history.latest()) {
       if (fate == null || fate == Fate.LOST && isOwedAgain(entry)) {
         commit(replica, entry);
@@ -376,6 +401,11 @@ final class Invariants {
     } else if (fate == null) {
       commitLate(replica, ledEpoch, entry);
     }
+  }
+
+  /** Its replica had to keep it: it looks like the last copy of what a leader has lost. */
+  private boolean isUncompared(Entry entry) {
+    return entry.offset() < Math.min(uncomparedEnd, deletedUpTo);
   }
 
   /**
