@@ -392,7 +392,7 @@ final class Invariants {
           && skipped.getOrDefault(entry.offset(), -1) != entry.epoch()) {
         throw new Violation("LogMatching", replica + " shows the uncommitted " + entry);
       }
-    } else if (fate == null && isUncompared(entry)) {
+    } else if (fate == null && isUncompared(replica, entry)) {
       lose(entry);
     } else if (ledEpoch >= history.latest()) {
       if (fate == null || fate == Fate.LOST && isOwedAgain(entry)) {
@@ -403,9 +403,14 @@ final class Invariants {
     }
   }
 
-  /** Its replica had to keep it: it looks like the last copy of what a leader has lost. */
-  private boolean isUncompared(Entry entry) {
-    return entry.offset() < Math.min(uncomparedEnd, deletedUpTo);
+  /**
+   * No leader could have refuted this record at a deleted offset: it looks like the last copy of
+   * what a leader has lost, or has returned with an undetectable snapshot.
+   */
+  private boolean isUncompared(ReplicaDriver leader, Entry entry) {
+    return entry.offset() < deletedUpTo
+        && (entry.offset() < uncomparedEnd
+            || world.hidesLoss(leader) && entry.epoch() < history.latest());
   }
 
   /**
