@@ -11,12 +11,20 @@ import milena.metadata.recovery.LogEnd.Condition;
  * @param details null if such a release has written it
  */
 public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details details) {
-  /** What releases 0.4 and 0.5 ignore. */
-  public record Details(boolean isDamaged, int committedEpoch, int begunEpoch) {}
+  /**
+   * What releases 0.4 and 0.5 ignore.
+   *
+   * @param forkEpoch 0 if release 0.6 has written it; no fork has that epoch
+   */
+  public record Details(boolean isDamaged, int committedEpoch, int begunEpoch, int forkEpoch) {}
 
   static EncodedLogEnd of(LogEnd end) {
     Details details =
-        new Details(end.condition() == Condition.DAMAGED, end.committedEpoch(), end.begunEpoch());
+        new Details(
+            end.condition() == Condition.DAMAGED,
+            end.committedEpoch(),
+            end.begunEpoch(),
+            end.forkEpoch());
     long offset = details.isDamaged ? end.offset() - 1 : end.offset();
     return end.isDiverged()
         ? new EncodedLogEnd(~end.epoch(), ~offset, end.committedEnd(), details)
@@ -29,18 +37,25 @@ public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details d
         numbers.get(1),
         numbers.get(2),
         numbers.size() > 5
-            ? new Details(numbers.get(3) != 0, numbers.get(4).intValue(), numbers.get(5).intValue())
+            ? new Details(
+                numbers.get(3) != 0,
+                numbers.get(4).intValue(),
+                numbers.get(5).intValue(),
+                numbers.size() > 6 ? numbers.get(6).intValue() : 0)
             : null);
   }
 
   List<Number> numbers() {
-    return List.of(
-        epoch,
-        offset,
-        committedEnd,
-        details.isDamaged ? 1 : 0,
-        details.committedEpoch,
-        details.begunEpoch);
+    List<Number> all =
+        List.of(
+            epoch,
+            offset,
+            committedEnd,
+            details.isDamaged ? 1 : 0,
+            details.committedEpoch,
+            details.begunEpoch,
+            details.forkEpoch);
+    return details.forkEpoch > 0 ? all : all.subList(0, 6);
   }
 
   LogEnd decode(boolean isIncomplete) {
@@ -49,9 +64,11 @@ public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details d
           .decode(isIncomplete)
           .diverged(true);
     }
-    Details known = details == null ? new Details(committedEnd == offset + 1, -1, -1) : details;
+    Details known = details == null ? new Details(committedEnd == offset + 1, -1, -1, 0) : details;
+    int forkEpoch = known.forkEpoch > 0 ? known.forkEpoch : -1;
     if (!isIncomplete) {
-      return new LogEnd(epoch, offset, Condition.INTACT, committedEnd, -1, known.begunEpoch, false);
+      return new LogEnd(
+          epoch, offset, Condition.INTACT, committedEnd, -1, known.begunEpoch, forkEpoch, false);
     }
     return new LogEnd(
         epoch,
@@ -60,6 +77,7 @@ public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details d
         committedEnd,
         known.committedEpoch,
         known.begunEpoch,
+        forkEpoch,
         false);
   }
 }

@@ -9,8 +9,9 @@ package milena.metadata.recovery;
  * @param committedEpoch the leader epoch of the last of them, if the log may lack it; else -1
  * @param begunEpoch a later epoch in which the replica has led with this log, and written nothing;
  *     else -1
- * @param isDiverged whether the log has other records than the baseline's, none of which it knows
- *     to be committed; see {@link RecoveryState.AfterPowerLoss}
+ * @param forkEpoch the first epoch in which the log has other records than the baseline's; else -1.
+ *     See {@link RecoveryState.AfterPowerLoss}
+ * @param isDiverged whether it has such records, and knows none of them to be committed
  */
 public record LogEnd(
     int epoch,
@@ -19,6 +20,7 @@ public record LogEnd(
     long committedEnd,
     int committedEpoch,
     int begunEpoch,
+    int forkEpoch,
     boolean isDiverged)
     implements ReplicaReport {
 
@@ -33,7 +35,17 @@ public record LogEnd(
   }
 
   public LogEnd(int epoch, long offset, Condition condition, long committedEnd) {
-    this(epoch, offset, condition, committedEnd, -1, -1, false);
+    this(epoch, offset, condition, committedEnd, -1, -1);
+  }
+
+  public LogEnd(
+      int epoch,
+      long offset,
+      Condition condition,
+      long committedEnd,
+      int committedEpoch,
+      int begunEpoch) {
+    this(epoch, offset, condition, committedEnd, committedEpoch, begunEpoch, -1, false);
   }
 
   /** Compares by the last record's epoch if both are known (KIP-966), then offset and condition. */
@@ -84,15 +96,27 @@ public record LogEnd(
   }
 
   LogEnd with(Condition changed) {
-    return new LogEnd(epoch, offset, changed, committedEnd, committedEpoch, begunEpoch, isDiverged);
+    return new LogEnd(
+        epoch, offset, changed, committedEnd, committedEpoch, begunEpoch, forkEpoch, isDiverged);
+  }
+
+  LogEnd forked(int inEpoch, boolean diverges) {
+    return new LogEnd(
+        epoch, offset, condition, committedEnd, committedEpoch, begunEpoch, inEpoch, diverges);
   }
 
   LogEnd diverged(boolean changed) {
-    return new LogEnd(epoch, offset, condition, committedEnd, committedEpoch, begunEpoch, changed);
+    return forked(forkEpoch, changed);
+  }
+
+  /** Whether both logs have records of one epoch in place of the baseline's. */
+  boolean sharesFork(LogEnd other) {
+    // Release 0.6 reports no fork, and a log may have deleted its start.
+    return forkEpoch >= 0 && forkEpoch == other.forkEpoch || epoch == other.epoch;
   }
 
   LogEnd emptied() {
     Condition rest = condition == Condition.DAMAGED ? Condition.SHORTENED : condition;
-    return new LogEnd(-1, 0, rest, committedEnd, committedEpoch, -1, false);
+    return new LogEnd(-1, 0, rest, committedEnd, committedEpoch, -1);
   }
 }

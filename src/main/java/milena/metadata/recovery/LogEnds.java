@@ -50,16 +50,16 @@ public record LogEnds(Set<Integer> incomplete, Map<Integer, LogEnd> reported) {
 
   /**
    * A broker's log end as it is compared. A diverged log counts as empty, unless a log that has not
-   * diverged ends in the same epoch: the power loss has then undone a truncation of the baseline.
+   * diverged shares its fork: the power loss has then undone a truncation of the baseline.
    */
   Optional<LogEnd> of(int broker) {
     return Optional.ofNullable(reported.get(broker))
-        .map(end -> end.isDiverged() && !isLastEpochShared(end) ? end.emptied() : end);
+        .map(end -> end.isDiverged() && !isForkCommitted(end) ? end.emptied() : end);
   }
 
-  private boolean isLastEpochShared(LogEnd diverged) {
+  private boolean isForkCommitted(LogEnd diverged) {
     return reported.values().stream()
-        .anyMatch(other -> !other.isDiverged() && other.epoch() == diverged.epoch());
+        .anyMatch(other -> !other.isDiverged() && other.sharesFork(diverged));
   }
 
   List<LogEnd> of(List<Integer> brokers) {

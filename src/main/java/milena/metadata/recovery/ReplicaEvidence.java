@@ -2,6 +2,7 @@ package milena.metadata.recovery;
 
 import java.util.Optional;
 import milena.log.disk.IncompleteMark;
+import milena.log.segment.LeaderEpochs;
 import milena.metadata.PartitionImage;
 import milena.metadata.recovery.LogEnd.Condition;
 import milena.metadata.recovery.RecoveryState.Comparison;
@@ -81,13 +82,15 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
       return Optional.of(own);
     }
     return Optional.ofNullable(comparison.ends().reported().get(baseline))
-        .map(end -> own.diverged(diverges(own, log, end)));
+        .map(end -> compared(own, log.epochs(), end));
   }
 
-  private static boolean diverges(LogEnd own, LogFacts log, LogEnd baseline) {
-    return baseline.epoch() >= 0
-        && log.epochs().epochOf(baseline.offset() - 1) > baseline.epoch()
-        && own.committedEnd() <= log.epochs().endOf(baseline.epoch(), own.offset()).offset();
+  private static LogEnd compared(LogEnd own, LeaderEpochs epochs, LogEnd baseline) {
+    if (baseline.epoch() < 0 || epochs.epochOf(baseline.offset() - 1) <= baseline.epoch()) {
+      return own;
+    }
+    long forkOffset = epochs.endOf(baseline.epoch(), own.offset()).offset();
+    return own.forked(epochs.epochOf(forkOffset), own.committedEnd() <= forkOffset);
   }
 
   private LogEnd ownEnd(LogFacts log) {
@@ -102,13 +105,12 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
           Condition.SHORTENED,
           log.checkpointedEnd(),
           log.checkpointedEpoch(),
-          -1,
-          false);
+          -1);
     }
     if (state.loss().isEmpty()) {
       int last = log.epochBefore(end);
       int begun = end == log.end() && log.begunEpoch() > last ? log.begunEpoch() : -1;
-      return new LogEnd(last, end, Condition.INTACT, log.highWatermark(), -1, begun, false);
+      return new LogEnd(last, end, Condition.INTACT, log.highWatermark(), -1, begun);
     }
     IncompleteMark mark = state.loss().get();
     long intactEnd = Math.min(mark.intactEnd(), limit);
@@ -119,11 +121,11 @@ public record ReplicaEvidence(int self, ReplicaState state, PartitionRecovery re
     int epoch = log.epochBefore(offset);
     Condition condition = isDamaged ? Condition.DAMAGED : Condition.SHORTENED;
     if (isDamaged && offset > mark.committedEnd()) {
-      return new LogEnd(epoch, offset, condition, offset, epoch, -1, false);
+      return new LogEnd(epoch, offset, condition, offset, epoch, -1);
     }
     int committedEpoch =
         mark.committedEnd() == log.checkpointedEnd() ? log.checkpointedEpoch() : -1;
-    return new LogEnd(epoch, offset, condition, mark.committedEnd(), committedEpoch, -1, false);
+    return new LogEnd(epoch, offset, condition, mark.committedEnd(), committedEpoch, -1);
   }
 
   private PartitionImage partition() {

@@ -234,7 +234,7 @@ public class ElectionDecisionsTest extends JUnitSuite {
             Set.of(),
             Map.of(
                 1, new LogEnd(0, 1_005, intact, 1_000),
-                2, new LogEnd(1, 1_010, intact, 1_000, -1, -1, true),
+                2, new LogEnd(1, 1_010, intact, 1_000, -1, -1, 1, true),
                 3, new LogEnd(0, 100, intact, 100)));
     PartitionRecovery waiting =
         PartitionRecovery.of(first(image), PastLosses.NONE)

@@ -66,7 +66,7 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void aLaterEpochLosesToAReplicaThatHasLedSinceWithoutWriting() {
-    LogEnd led = new LogEnd(0, 20, Condition.INTACT, 5, -1, 2, false);
+    LogEnd led = new LogEnd(0, 20, Condition.INTACT, 5, -1, 2);
     LogEnd follower = new LogEnd(0, 20, Condition.INTACT, 5);
     LogEnd deposed = new LogEnd(1, 10, Condition.INTACT, 5);
     offline();
@@ -76,9 +76,7 @@ public class LogComparisonTest extends JUnitSuite {
     assertEquals(1, partition().leader());
 
     assertEquals(
-        "it has led later still",
-        2,
-        winnerOf(led, new LogEnd(1, 10, Condition.INTACT, 5, -1, 3, false)));
+        "it has led later still", 2, winnerOf(led, new LogEnd(1, 10, Condition.INTACT, 5, -1, 3)));
     assertEquals("it has more committed records", 2, winnerOf(led, end(1, 21)));
   }
 
@@ -112,7 +110,7 @@ public class LogComparisonTest extends JUnitSuite {
 
   @Test
   public void aLossIsNotedIfTheWinnerMayHaveOtherRecordsAtTheCommittedOffsets() {
-    LogEnd lostEnd = new LogEnd(0, 5, Condition.SHORTENED, 10, 2, -1, false);
+    LogEnd lostEnd = new LogEnd(0, 5, Condition.SHORTENED, 10, 2, -1);
     for (int epoch : List.of(1, 2, 3)) {
       assertEquals(2, winnerOf(lostEnd, new LogEnd(epoch, 10, Condition.INTACT, 9)));
       assertEquals(

@@ -433,6 +433,27 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   @Test
+  public void aLogThatContinuesCommittedRecordsWinsAlthoughTheBaselinesTruncationWasUndone() {
+    losePowerAndRestart(1, 2);
+    unfence(3);
+    report(1, end(0, 10, 5));
+    LeaderEpochs common = LeaderEpochs.EMPTY.with(0, 0);
+    LogFacts committed = new LogFacts(common.with(1, 8), 12, -1, 9, 0, -1);
+    ClusterImage waiting = image;
+
+    LogFacts continued = new LogFacts(committed.epochs().with(2, 13), 15, -1, 5, 0, -1);
+    report(2, evidence(2).logEnd(continued).orElseThrow());
+    report(3, evidence(3).logEnd(committed).orElseThrow());
+    assertEquals(2, partition().leader());
+
+    image = waiting;
+    LogFacts other = new LogFacts(common.with(2, 8), 15, -1, 5, 0, -1);
+    report(2, evidence(2).logEnd(other).orElseThrow());
+    report(3, evidence(3).logEnd(committed).orElseThrow());
+    assertEquals("broker 2 lacks the committed epoch 1", 3, partition().leader());
+  }
+
+  @Test
   public void aReassignmentRemovesNoReplicaWhileTheLogsAreCompared() {
     image = Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1));
     reassign(Optional.of(List.of(2)));

@@ -48,13 +48,17 @@ public class RecoveryCodecTest extends JUnitSuite {
         "INCOMPLETE=1,baseline=2");
     assertStored(
         STOPPED,
-        new Comparing(
-            LogEnds.NONE.with(1, new LogEnd(3, 100, Condition.DAMAGED, 120, 4, -1, false))),
+        new Comparing(LogEnds.NONE.with(1, new LogEnd(3, 100, Condition.DAMAGED, 120, 4, -1))),
         "INCOMPLETE=1,end.1=101 3 99 120 1 4 -1");
     assertStored(
         STOPPED,
         new AfterPowerLoss(ends, 1, Set.of(3)),
         "end.2=102 3 100 90 0 -1 -1,baseline=1,AWAITED=3");
+    LogEnd forked = new LogEnd(3, 100, Condition.INTACT, 90).forked(2, false);
+    assertStored(
+        STOPPED,
+        new AfterPowerLoss(LogEnds.NONE.with(2, forked), 1, Set.of()),
+        "end.2=102 3 100 90 0 -1 -1 2,baseline=1");
     assertStored(STOPPED, new Undeleted(LogEnds.NONE, Set.of(2, 1)), "KEPT=1 2");
     assertStored(
         STOPPED,
@@ -87,7 +91,7 @@ public class RecoveryCodecTest extends JUnitSuite {
     assertEquals(new LogEnd(3, 100, Condition.DAMAGED, 100), ofEarlierRelease(3, 99, 100));
     assertEquals(new LogEnd(3, 99, Condition.SHORTENED, 101), ofEarlierRelease(3, 99, 101));
     assertEquals(
-        new LogEnd(3, 12, Condition.SHORTENED, 8, -1, -1, true), ofEarlierRelease(-4, -13, 8));
+        new LogEnd(3, 12, Condition.SHORTENED, 8, -1, -1, -1, true), ofEarlierRelease(-4, -13, 8));
     assertEquals(
         new Comparing(LogEnds.NONE.with(1, new LogEnd(3, 100, Condition.DAMAGED, 100))),
         read(STOPPED, "INCOMPLETE=1,end.1=101 3 99 100").state());
@@ -107,10 +111,11 @@ public class RecoveryCodecTest extends JUnitSuite {
     for (Condition condition : Condition.values()) {
       for (long committedEnd = 0; committedEnd < 4; committedEnd++) {
         LogEnd end =
-            new LogEnd(
-                0, 1, condition, committedEnd, condition == Condition.INTACT ? -1 : 2, 3, false);
+            new LogEnd(0, 1, condition, committedEnd, condition == Condition.INTACT ? -1 : 2, 3);
         assertEquals(end, LogReport.of(ID, 5, end).decode());
-        assertEquals(end.diverged(true), LogReport.of(ID, 5, end.diverged(true)).decode());
+        for (LogEnd forked : List.of(end.forked(1, true), end.forked(1, false))) {
+          assertEquals(forked, LogReport.of(ID, 5, forked).decode());
+        }
       }
     }
   }

@@ -165,10 +165,10 @@ public class ReplicaEvidenceTest extends JUnitSuite {
             .with(new AfterPowerLoss(ends, 1, Set.of()));
     LeaderEpochs history = LeaderEpochs.EMPTY.with(2, 0).with(3, 8);
     assertEquals(
-        Optional.of(new LogEnd(3, 12, Condition.INTACT, 9)),
+        Optional.of(new LogEnd(3, 12, Condition.INTACT, 9).forked(3, false)),
         at(3).logEnd(new LogFacts(history, 12, -1, 9, 0, -1)));
     assertEquals(
-        Optional.of(new LogEnd(3, 12, Condition.INTACT, 8, -1, -1, true)),
+        Optional.of(new LogEnd(3, 12, Condition.INTACT, 8).forked(3, true)),
         at(3).logEnd(new LogFacts(history, 12, -1, 8, 0, -1)));
   }
 
