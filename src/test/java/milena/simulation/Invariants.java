@@ -324,7 +324,9 @@ final class Invariants {
     world.ifTiered(tiered -> tiered.invariants.leadsWithout(leader, missing));
     Collection<RiskyChoice> choices =
         riskyElections.subMap(history.latest(), false, leader.view().leaderEpoch(), true).values();
-    if (world.hidesLoss(leader) || choices.stream().anyMatch(RiskyChoice::isUnclean)) {
+    if (world.hidesLoss(leader)
+        || choices.stream().anyMatch(RiskyChoice::isUnclean)
+        || isCommitForgotten(missing.get(0), leader)) {
       return;
     }
     // As in Kafka, a directory without its topic id is kept as a stray, and the log starts empty.
@@ -370,7 +372,24 @@ final class Invariants {
     return rival.broker.hasNewDirectoryId()
         && (rival.view() == null || rival.view().highWatermark() <= missing.offset())
         && lastEpochOf(rival) < lastEpochOf(leader)
-        && lastEpochOf(leader) < commitEpochs.getOrDefault(missing, -1);
+        && endsBeforeCommit(leader, missing);
+  }
+
+  /**
+   * A rollback has erased the epoch that committed the record, and no disk shows that epoch. The
+   * same files result if the winner's later records are committed after an erased unclean election.
+   */
+  private boolean isCommitForgotten(Entry entry, ReplicaDriver winner) {
+    return lastLeader == PartitionImage.NO_LEADER
+        && endsBeforeCommit(winner, entry)
+        && world.replicas(partition).stream()
+            .noneMatch(each -> each.files.hasCheckpointedEpoch(commitEpochs.get(entry)));
+  }
+
+  /** Whether the log ends in an epoch between the record's own and the one that committed it. */
+  private boolean endsBeforeCommit(ReplicaDriver replica, Entry entry) {
+    int last = lastEpochOf(replica);
+    return entry.epoch() < last && last < commitEpochs.getOrDefault(entry, -1);
   }
 
   private static int lastEpochOf(ReplicaDriver replica) {
@@ -479,7 +498,8 @@ final class Invariants {
       if (isCandidate
           && !each.has(entry)
           && !(world.tiering != null && world.tiering.invariants.hasLeftToStore(each, entry))
-          && !mayLack(each, entry)) {
+          && !mayLack(each, entry)
+          && !isCommitForgotten(entry, each)) {
         throw new Violation("VisibleIsCommitted", "%s lacks %s in %s".formatted(each, entry, now));
       }
     }

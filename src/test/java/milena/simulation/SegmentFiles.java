@@ -69,6 +69,12 @@ final class SegmentFiles {
     return false;
   }
 
+  boolean hasCheckpointedEpoch(int epoch) {
+    return directory() != null
+        && directory().get(LogFiles.LEADER_EPOCHS) instanceof MemoryFile file
+        && latin1(file.content()).contains("\n" + epoch + " ");
+  }
+
   /** The names of the segment files, oldest first. */
   List<String> names() {
     return directory() == null
