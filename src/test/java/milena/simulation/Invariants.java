@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import milena.broker.partition.PartitionView;
 import milena.log.LogView;
 import milena.log.segment.LeaderEpochs;
@@ -344,7 +345,8 @@ final class Invariants {
               .allMatch(
                   choice ->
                       choice.rivals().contains(rival.id)
-                          && (!diverges || rival.id == choice.lastLeader()))
+                          && (rival.id == choice.lastLeader()
+                              || !diverges && !divergesUnseen(rival, choice.lastLeader(), leader)))
           && rival.hasOnDisk(missing.get(0))
           && !continuesPast(leader, missing.get(0), rival)
           && !looksLikeOlderCopy(rival, missing.get(0), leader)
@@ -354,6 +356,19 @@ final class Invariants {
             "%s lacks %s, which %s has".formatted(leader, missing.get(0), rival));
       }
     }
+  }
+
+  /** The rival diverges from the last leader at an offset that the winner has deleted. */
+  private boolean divergesUnseen(ReplicaDriver rival, int last, ReplicaDriver winner) {
+    return last != PartitionImage.NO_LEADER
+        && world.scenario != Scenario.OPERATOR
+        && LongStream.range(0, winner.log().logStartOffset())
+            .mapToObj(world.replica(last, partition).files::get)
+            .anyMatch(
+                each ->
+                    each != null
+                        && rival.files.get(each.offset()) != null
+                        && !rival.hasOnDisk(each));
   }
 
   /** Nobody can know whether the records after a gap were acknowledged, if the rival lacks them. */
