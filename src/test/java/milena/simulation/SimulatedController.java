@@ -176,7 +176,8 @@ final class SimulatedController {
 
   private List<MetadataEvent> creation(List<Integer> replicas) {
     if (image.partition(ReplicationWorld.name(0)) != null
-        || image.brokers().size() < world.brokers().size()) {
+        || image.brokers().size() < world.brokers().size()
+        || !replicas.stream().allMatch(id -> image.brokers().get(id).active())) {
       return List.of();
     }
     List<PartitionImage> partitions = new ArrayList<>();
