@@ -3,6 +3,7 @@ package milena.simulation;
 import static milena.simulation.ScriptedCluster.ONE_RECORD;
 import static milena.simulation.ScriptedCluster.segment;
 import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,29 @@ public class TieredRecoveryScriptTest extends JUnitSuite {
     cluster.start(2);
 
     cluster.await("the upload", () -> cluster.isInRemoteStorage(lastCopy));
+  }
+
+  @Test
+  public void aLeaderServesAgainAfterAnErrorWhileItRestartsItsLogBehindRemoteStorage() {
+    cluster.create(1, Map.of(TIERING, "true", "internal.segment.bytes", ONE_RECORD));
+    cluster.write(1);
+    cluster.shutDown(1);
+    ScriptedCluster.Snapshot olderCopy = cluster.snapshot(1, false);
+    cluster.start(1);
+    cluster.awaitLeader(1);
+    Entry uploaded = cluster.write(3).get(1);
+    cluster.await("the upload", () -> cluster.isInRemoteStorage(uploaded));
+    cluster.shutDown(1);
+    cluster.restoreDisk(olderCopy);
+    cluster.start(1);
+    cluster.await("the open log", () -> cluster.replica(1).view() != null);
+
+    cluster.disk(1).failOpensOf(segment(1_000_000_003));
+    cluster.await("the error", () -> cluster.replica(1).files.names().isEmpty());
+    cluster.disk(1).failOpensOf(null);
+
+    cluster.awaitLeader(1);
+    assertTrue(cluster.write(1).get(0).offset() > uploaded.offset());
   }
 
   private void applyLocalRetention(int leader, long activeSegment) {

@@ -407,7 +407,7 @@ final class FollowerRole extends ReplicaRole {
   private void truncateTo(long offset) throws IOException {
     PartitionLog open = log.get();
     long end = open.logEndOffset();
-    open.truncateTo(offset);
+    log.truncate(() -> open.truncateTo(offset));
     isUncompared = lacksHistory();
     LOG.info(
         "Truncated {} from {} to {} to match broker {}, the leader in epoch {}; the high watermark"
@@ -495,7 +495,7 @@ final class FollowerRole extends ReplicaRole {
         if (hasGapToFill() || listedEnd < end) {
           log.recovery().setAside(open.localStartOffset()); // remote storage may lack it
         }
-        open.restartBehind(history);
+        log.truncate(() -> open.restartBehind(history));
         state.onStartedAt(history.localStart());
         started = true;
         LOG.info(

@@ -112,7 +112,7 @@ final class RemoteEndCheck {
       return result instanceof TierResult.Done ? withoutResumption() : failed(result);
     }
     PartitionLog log = role.log.get();
-    log.restartBehind(resumed.history());
+    role.log.truncate(() -> log.restartBehind(resumed.history()));
     UncheckedEnd.clear(log);
     hasRestartedLog = true;
     troubles.resumed(resumed.remoteEnd(), resumed.history().localStart());

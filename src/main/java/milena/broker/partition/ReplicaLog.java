@@ -62,6 +62,9 @@ final class ReplicaLog {
 
   private long committedEnd;
 
+  /** Stays true after an error in {@link #truncate}, until the log is open again. */
+  private boolean isTruncating;
+
   /** The high watermark of a directory that has vanished, until the log is opened; else -1. */
   private long vanishedUpTo = -1;
 
@@ -141,6 +144,16 @@ final class ReplicaLog {
     committedEnd = highWatermark;
   }
 
+  /**
+   * Runs a truncation that may remove committed records. After an error in it, the log opens as
+   * after a crash; otherwise the missing records would count as a failure of the disk.
+   */
+  void truncate(DiskWork truncation) throws IOException {
+    isTruncating = true;
+    truncation.run();
+    isTruncating = false;
+  }
+
   /** The partition's directory has vanished since the node's last run. */
   void onMissing() {
     // Creating the directory again clears its checkpoints.
@@ -157,7 +170,7 @@ final class ReplicaLog {
       onMissing();
     }
     // Files may vanish while the node runs. A replica that has lost records must not lead.
-    boolean needsAll = committedEnd > 0 && mayLead(image);
+    boolean needsAll = committedEnd > 0 && mayLead(image) && !isTruncating;
     if (needsAll && !Files.isDirectory(dir)) {
       throw new NoSuchFileException(dir.toString());
     }
@@ -181,6 +194,7 @@ final class ReplicaLog {
     savedStart = Math.min(savedStart, directory.saved(Checkpoint.LOG_START, name));
     savingStart = savedStart;
     vanishedUpTo = -1;
+    isTruncating = false;
     recovery.onOpened();
     note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
     long known = Math.max(committedEnd, directory.highWatermark(name));

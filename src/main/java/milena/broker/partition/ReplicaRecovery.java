@@ -367,9 +367,9 @@ final class ReplicaRecovery {
         image.leader());
     setAside(keptFrom); // the leader may lack the intact batches after the damage
     if (offset == WHOLE_LOG) {
-      open.truncateFullyAndStartAt(open.logStartOffset());
+      log.truncate(() -> open.truncateFullyAndStartAt(open.logStartOffset()));
     } else {
-      open.truncateTo(offset);
+      log.truncate(() -> open.truncateTo(offset));
     }
     on(new ReplicaTransition.Truncated(offset));
     log.compaction().onDamageTruncated();
