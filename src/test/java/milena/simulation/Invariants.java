@@ -246,6 +246,11 @@ final class Invariants {
       ReplicaDriver replica, LogView logBefore, boolean isDeletion, boolean startsToLead) {
     long start = replica.log().logStartOffset();
     deletedUpTo = Math.max(deletedUpTo, start);
+    // Retention may follow the listing in one step, so that these records are never served.
+    unserved.stream()
+        .filter(each -> each.offset() < start && !fates.containsKey(each))
+        .filter(each -> world.tiering != null && world.tiering.invariants.hasExpired(replica, each))
+        .forEach(this::release);
     for (Entry entry : owed(0, start)) {
       if (isDeletion && entry.fits(logBefore.epochs())
           || world.rollbacks != null && world.rollbacks.wantsExpiry()
