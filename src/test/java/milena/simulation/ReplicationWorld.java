@@ -82,7 +82,10 @@ final class ReplicationWorld {
   /** A script's topic settings, which override the world's. */
   final Map<String, String> scriptedSettings = new HashMap<>();
 
-  boolean hasScriptedUncleanElection;
+  /**
+   * For each partition, the leader epochs in which an operator has requested an unclean election.
+   */
+  private final Map<Integer, Set<Integer>> uncleanRequests = new HashMap<>();
 
   /** Null unless the world was given a delay. */
   DelayInvariants delays;
@@ -262,7 +265,7 @@ final class ReplicationWorld {
   }
 
   /** Whether the partition has stopped, and all its replicas' reports have not helped. */
-  static boolean diverges(ClusterImage image, TopicIdPartition id) {
+  private static boolean diverges(ClusterImage image, TopicIdPartition id) {
     return RecoveryCodec.read(image, id).state() instanceof Disputed disputed
         && disputed.claim().isCertain()
         && disputed.ends().silent(image.partition(id).replicas()).isEmpty();
@@ -279,10 +282,19 @@ final class ReplicationWorld {
           replicas(number).stream().anyMatch(this::hidesLoss)
               || replicas(number).stream().anyMatch(invariants(number)::hasRecordsLostUnrecorded);
       if (isAmbiguous && diverges(quorum.image(), name(number))) {
-        int epoch = decided(number).partitionEpoch();
-        quorum.controllers().forEach(controller -> controller.electUncleanly(number, epoch));
+        electUncleanly(number);
       }
     }
+  }
+
+  void electUncleanly(int partition) {
+    PartitionImage seen = decided(partition);
+    uncleanRequests.computeIfAbsent(partition, any -> new HashSet<>()).add(seen.leaderEpoch());
+    quorum.controllers().forEach(each -> each.electUncleanly(partition, seen.partitionEpoch()));
+  }
+
+  boolean hasRequestedUncleanElection(int partition, int leaderEpoch) {
+    return uncleanRequests.getOrDefault(partition, Set.of()).contains(leaderEpoch);
   }
 
   boolean hasOutdatedMetadata() {

@@ -203,9 +203,7 @@ final class ScriptedCluster extends ExternalResource {
   }
 
   void electUncleanly() {
-    world.hasScriptedUncleanElection = true;
-    int epoch = partition().partitionEpoch();
-    world.quorum.controllers().forEach(each -> each.electUncleanly(0, epoch));
+    world.electUncleanly(0);
   }
 
   // Processes and network. A stop returns when the controller has fenced the brokers.

@@ -224,8 +224,8 @@ final class SimulatedQuorum {
     for (RiskyElection election : risky) {
       if (world.bug == Bug.NONE && !election.ofLastKnownLeader()) {
         if (!world.electsUncleanly()
-            && !world.hasScriptedUncleanElection
-            && !ReplicationWorld.diverges(before, election.id())) {
+            && !world.hasRequestedUncleanElection(
+                election.id().partition(), election.before().leaderEpoch())) {
           throw new Violation("NoUncleanElection", risky.toString());
         }
         world
