@@ -67,6 +67,10 @@ final class BrokerProcess implements ImageSource {
   private final UpkeepTasks upkeep;
   private final GroupCommit groupCommit;
   private final List<Runnable> blockingWork = new ArrayList<>();
+
+  /** A script's extra time for each fsync and other blocking work. */
+  int blockingDelayMs;
+
   private final SettingsLease lease = new SettingsLease();
   private ClusterImage image = ClusterImage.EMPTY;
   private LogConfig config;
@@ -299,7 +303,7 @@ final class BrokerProcess implements ImageSource {
     blockingWork.add(work);
     boolean isSlow = world.isFaulty() && world.random().nextInt(10) == 0;
     world.happenings.in(
-        world.random().nextInt(isSlow ? 300 : 8),
+        blockingDelayMs + world.random().nextInt(isSlow ? 300 : 8),
         () -> {
           if (blockingWork.remove(work)) {
             work.run();

@@ -19,6 +19,7 @@ import milena.log.disk.DurableFiles;
 import milena.log.disk.RunMark;
 import milena.log.journal.JournalReplay;
 import milena.testing.SeedRule;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.Rule;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -55,6 +56,23 @@ public class FsyncPromiseScriptTest extends JUnitSuite {
 
     cluster.awaitLeader(2);
     assertEquals(acknowledged, cluster.records(2));
+  }
+
+  @Test
+  public void aLeaderFromOutsideTheIsrAcknowledgesARetryOnlyAfterItsOwnFsync() {
+    cluster.create(2, Map.of(FLUSH_MESSAGES, "1", "unclean.leader.election.enable", "true"));
+    cluster.write(1);
+    cluster.shutDown(2);
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 0));
+    cluster.start(2);
+    cluster.replica(2).broker.process().blockingDelayMs = 5_000;
+    cluster.await("the copy", () -> cluster.records(2).size() == 2);
+    cluster.crash(1);
+    cluster.awaitLeader(2);
+
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 0));
+
+    assertFalse(cluster.replica(2).files.isUnflushed(cluster.records(2).get(1)));
   }
 
   @Test

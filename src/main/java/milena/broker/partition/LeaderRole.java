@@ -494,8 +494,10 @@ final class LeaderRole extends ReplicaRole {
 
   private void acknowledge() {
     long wantedEnd = Math.min(safeEnd, pending.leaderOnlyEnd());
+    // A leader from outside the ISR may have inherited a high watermark past its own fsync.
+    long committedEnd = Math.min(safeEnd, state.highWatermark());
     pending.acknowledge(
-        handover.acknowledge(wantedEnd, state.replicatedEnd(host.nowMs())), state.highWatermark());
+        handover.acknowledge(wantedEnd, state.replicatedEnd(host.nowMs())), committedEnd);
   }
 
   @Override
