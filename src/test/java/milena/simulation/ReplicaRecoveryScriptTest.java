@@ -248,6 +248,26 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
   }
 
   @Test
+  public void aFollowerDoesNotClaimRecordsThatFollowUncomparedOnes() {
+    cluster.create(3, Map.of());
+    cluster.write(1);
+    cluster.writeUncommittedAndCrash(4);
+    cluster.awaitLeader(2);
+    cluster.write(2);
+    cluster.awaitUpkeep();
+    cluster.crash(3);
+    cluster.deleteRecordsBefore(3);
+    dropDeletedEpochs(2);
+
+    cluster.start(1);
+    cluster.awaitIsr(1, 2);
+    cluster.start(3);
+
+    cluster.awaitIsr(1, 2, 3);
+    assertEquals(3, cluster.write(1).get(0).offset());
+  }
+
+  @Test
   public void aNewLeaderRejectsAProducersSecondBatchBeforeItsFirst() {
     cluster.create(2, Map.of());
     cluster.awaitUpkeep();

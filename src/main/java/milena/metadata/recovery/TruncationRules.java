@@ -85,6 +85,13 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
     if (lacked < own.end) {
       verdict = judge(new Cut(lacked, own.lastEpoch, own.highWatermark, leaders.highWatermark));
     }
+    if (verdict == Verdict.KEEP_IN_DOUBT
+        && offset < leaders.commonEnd
+        && action == Action.TRUNCATE) {
+      // Nothing shows that they continue the leader's history: the records before them are
+      // uncommitted here, and deleted there.
+      verdict = mayHaveLost(own.lastEpoch) ? Verdict.SET_ASIDE_AS_LOST : Verdict.SET_ASIDE;
+    }
     if (verdict.keeps()) {
       return new Truncation(Action.CLAIM, own.end, verdict, lacked);
     } else if (verdict != Verdict.SET_ASIDE_AS_LOST && own.acknowledgedEnd > lacked) {
