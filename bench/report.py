@@ -8,6 +8,7 @@ import math
 import shutil
 import sys
 from collections import defaultdict
+from itertools import takewhile
 from pathlib import Path
 from statistics import median
 from typing import NamedTuple
@@ -145,6 +146,13 @@ def read(path):
     return setup, results
 
 
+def setup_of(path, row):
+    """Returns the description of the run that measured this row, in a file of several runs."""
+    lines = map(json.loads, Path(path).read_text().splitlines())
+    earlier = takewhile(lambda line: line["row"] != row, lines)
+    return [line for line in earlier if line["row"] == "setup"][-1]
+
+
 def check(results):
     for (row, field, system), values in results.items():
         if field == "lost" and max(values) > 0:
@@ -266,6 +274,7 @@ def write_page(files):
     volume_run, sizes = checked(files["volume"])
     page = (HERE / "page.template").read_text().format(
         run=run,
+        three=setup_of(files["run"], "three nodes: steady"),
         replicated=replicated,
         streams=streams,
         not_ahead="\n".join(f"- {row.title}" for row in MAIN_ROWS + FLEET_ROWS + MORE_ROWS + ONE_NODE_ROWS if ahead(row, results) != "Milena"),
