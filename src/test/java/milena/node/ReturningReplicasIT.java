@@ -460,6 +460,35 @@ public class ReturningReplicasIT extends JUnitSuite {
   }
 
   @Test
+  public void aReplicaRejoinsAfterCompactionHasRemovedItsLastEpoch() throws Exception {
+    MilenaCluster.Builder builder = MilenaCluster.builder().controllers(1).brokers(3);
+    builder.config("log.cleanup.policy", "compact").config("log.roll.ms", "1");
+    builder.config("log.cleaner.backoff.ms", "50").config("log.cleaner.min.cleanable.ratio", "0");
+    start(builder, 1, 2, 3, 4);
+    write(1, 1);
+    cluster.stopNode(2);
+    write(2, 3, false); // compaction would keep an idempotent producer's last batch
+    Await.until(
+        "the follower knows the high watermark", () -> replica(4).view().highWatermark() == 3);
+    cluster.stopNode(4);
+    cluster.stopNode(3);
+    cluster.startNode(3);
+    write(2, 3);
+    write(4, 4); // rolls the segment
+    Await.until("the second epoch is compacted", () -> read(6).equals(numbers(1, 4)));
+    cluster.startNode(2);
+    awaitInSync(2, 3);
+    cluster.stopNode(3);
+    write(5, 5);
+
+    cluster.startNode(4);
+
+    awaitInSync(2, 4);
+    assertEquals(numbers(1, 5), values(data(4).resolve("t-0")));
+    assertEquals(List.of(), texts(4, Problem.Kind.DATA_LOSS));
+  }
+
+  @Test
   public void divergingCommittedRecordsWaitForAnUncleanElectionAndAreSetAside() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
     write(1, 5);
@@ -632,9 +661,17 @@ public class ReturningReplicasIT extends JUnitSuite {
   }
 
   private void write(int first, int last) throws Exception {
+    write(first, last, true);
+  }
+
+  private void write(int first, int last, boolean isIdempotent) throws Exception {
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(
-            Map.of("bootstrap.servers", cluster.bootstrapServers()),
+            Map.of(
+                "bootstrap.servers",
+                cluster.bootstrapServers(),
+                "enable.idempotence",
+                isIdempotent),
             new StringSerializer(),
             new StringSerializer())) {
       for (String value : numbers(first, last)) {

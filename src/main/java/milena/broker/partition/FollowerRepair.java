@@ -29,11 +29,10 @@ final class FollowerRepair {
 
   FollowerRepair(FollowerRole role, List<OffsetRange> missing) {
     PartitionLog log = role.log.get();
-    boolean isCompacted =
-        log.config().compaction().enabled() || role.handle.directory().wasCompacted(log.name());
     this.role = role;
     this.missing = missing;
-    this.check = new RefetchCheck(missing, log.view().epochs(), log.logEndOffset(), isCompacted);
+    this.check =
+        new RefetchCheck(missing, log.view().epochs(), log.logEndOffset(), role.isCompacted());
     this.fetchOffset = check.nextOffset();
     waits("it first verifies the log of broker " + role.image.leader());
   }

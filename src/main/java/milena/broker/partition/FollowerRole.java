@@ -3,6 +3,7 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
@@ -24,6 +25,7 @@ import milena.replication.FollowerState;
 import milena.replication.FollowerState.StartAt;
 import milena.replication.FollowerState.StartBehind;
 import milena.replication.FollowerState.TruncateTo;
+import milena.replication.GapCheck;
 import milena.tiering.runtime.TierWork;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -64,6 +66,9 @@ final class FollowerRole extends ReplicaRole {
 
   /** Null unless the log has missing or damaged records before its end. */
   private FollowerRepair repair;
+
+  /** Null unless the log diverges at offsets that the leader may have compacted. */
+  private GapCheck gapCheck;
 
   /** Whether the fetchers are yet to get the position, which waits for a required fsync. */
   private boolean awaitsFlush;
@@ -118,6 +123,11 @@ final class FollowerRole extends ReplicaRole {
     return image.hasLeader()
         && image.leader() != host.brokerId()
         && !log.recovery().awaitsNewEpoch();
+  }
+
+  boolean isCompacted() {
+    return log.get().config().compaction().enabled()
+        || handle.directory().wasCompacted(handle.name());
   }
 
   private boolean isAdded() {
@@ -228,18 +238,22 @@ final class FollowerRole extends ReplicaRole {
   }
 
   private Position position() {
-    PartitionLog open = log.get();
     return new Position(
-        handle.id(),
-        state.leaderEpoch(),
-        fetchOffset(),
-        repair == null ? open.latestEpoch() : open.view().epochOfOffset(fetchOffset() - 1),
-        open.logStartOffset());
+        handle.id(), state.leaderEpoch(), fetchOffset(), fetchEpoch(), log.get().logStartOffset());
+  }
+
+  private int fetchEpoch() {
+    if (repair != null) {
+      return log.get().view().epochOfOffset(fetchOffset() - 1);
+    }
+    return gapCheck != null ? gapCheck.epochEnd().leaderEpoch() : log.get().latestEpoch();
   }
 
   private long fetchOffset() {
     if (repair != null) {
       return repair.fetchOffset();
+    } else if (gapCheck != null) {
+      return gapCheck.fetchOffset();
     }
     return isUncompared ? 0 : log.get().logEndOffset();
   }
@@ -257,7 +271,7 @@ final class FollowerRole extends ReplicaRole {
       fetched.fetcher().tell(new Rejected(handle.id(), epoch));
       return;
     }
-    if (repair == null) {
+    if (repair == null && gapCheck == null) {
       log.recovery().onFollowed();
     }
     handle.counter().add(ReplicaCount.REPLICATION_BYTES_IN, bytes);
@@ -355,6 +369,9 @@ final class FollowerRole extends ReplicaRole {
    *     what the leader lacks
    */
   private boolean take(Fetched fetched, long nowMs) throws IOException {
+    if (gapCheck != null) {
+      return continueGapCheck(fetched, nowMs);
+    }
     PartitionLog open = log.get();
     FollowerState.Step step =
         state.onResponse(fetched.response(), open.logEndOffset(), open::endOffsetForEpoch);
@@ -377,9 +394,36 @@ final class FollowerRole extends ReplicaRole {
     if (isCompared) {
       return append(fetched, nowMs);
     }
+    if (step instanceof TruncateTo truncate && isCompacted()) {
+      gapCheck = GapCheck.of(response, truncate.offset()).orElse(null);
+    }
+    return gapCheck != null || match(leadersLog(step, response), fetched, nowMs);
+  }
+
+  private boolean continueGapCheck(Fetched fetched, long nowMs) throws IOException {
+    FollowerState.Response response = fetched.response();
+    if (response.outOfRange()) {
+      gapCheck = null; // the leader's log start offset has moved, so the comparison starts again
+      return true;
+    }
+    OptionalLong gapEnd = gapCheck.gapEnd(response, fetched.records());
+    if (gapEnd.isEmpty()) {
+      return true;
+    }
+    Leaders leaders =
+        new Leaders(
+            response.logStart(),
+            response.highWatermark(),
+            Fit.DIVERGES,
+            gapCheck.commonEnd(),
+            gapEnd.getAsLong());
+    return match(leaders, fetched, nowMs);
+  }
+
+  /** Changes the log as the leader's requires; false if it keeps records that the leader lacks. */
+  private boolean match(Leaders leaders, Fetched fetched, long nowMs) throws IOException {
     Truncation truncation =
-        log.recovery()
-            .judge(image, leadersLog(step, response), state.highWatermark(), isUncompared);
+        log.recovery().judge(image, leaders, state.highWatermark(), isUncompared);
     switch (truncation.action()) {
       case APPEND -> {
         return append(fetched, nowMs);
@@ -407,6 +451,7 @@ final class FollowerRole extends ReplicaRole {
   private void truncateTo(long offset) throws IOException {
     PartitionLog open = log.get();
     long end = open.logEndOffset();
+    gapCheck = null;
     log.truncate(() -> open.truncateTo(offset));
     isUncompared = lacksHistory();
     LOG.info(

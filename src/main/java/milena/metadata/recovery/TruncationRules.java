@@ -28,8 +28,14 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
    * The leader's log, as its response shows it.
    *
    * @param commonEnd up to which the leader has found no divergence
+   * @param gapEnd compaction has left no records from the common end up to here; 0 if that is
+   *     unknown
    */
-  public record Leaders(long start, long highWatermark, Fit fit, long commonEnd) {}
+  public record Leaders(long start, long highWatermark, Fit fit, long commonEnd, long gapEnd) {
+    public Leaders(long start, long highWatermark, Fit fit, long commonEnd) {
+      this(start, highWatermark, fit, commonEnd, 0);
+    }
+  }
 
   /** How the follower's log end fits the leader's log. */
   public enum Fit {
@@ -76,7 +82,8 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
 
   private Truncation remove(Action action, long offset, Own own, Leaders leaders) {
     long first = action == Action.RESTART ? own.start : Math.max(offset, own.start);
-    long lacked = Math.max(first, leaders.start);
+    long inRange = Math.max(first, leaders.start);
+    long lacked = Math.max(inRange, leaders.gapEnd);
     // The leader may have committed and deleted other records at the same offsets.
     boolean isOtherHistory =
         leaders.fit == Fit.DIVERGES && first < own.highWatermark || mayHaveLost(own.lastEpoch);
@@ -93,7 +100,7 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
       verdict = mayHaveLost(own.lastEpoch) ? Verdict.SET_ASIDE_AS_LOST : Verdict.SET_ASIDE;
     }
     if (verdict.keeps()) {
-      return new Truncation(Action.CLAIM, own.end, verdict, lacked);
+      return new Truncation(Action.CLAIM, own.end, verdict, inRange);
     } else if (verdict != Verdict.SET_ASIDE_AS_LOST && own.acknowledgedEnd > lacked) {
       verdict = Verdict.SET_ASIDE_AS_UNREPLICATED;
     } else if (verdict != Verdict.SET_ASIDE_AS_LOST && from < lacked) {

@@ -8,13 +8,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
-import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.common.config.LogConfig;
 import milena.log.TieredLog;
@@ -37,22 +35,6 @@ public class FollowerRepairTest extends JUnitSuite {
   private final Path directory = disk.getPath("data");
   private final PartitionRegistry registry = new PartitionRegistry();
   private Replica replica;
-
-  private static final class NoMailbox implements ReplicaRuntime {
-    @Override
-    public void tell(Command message) {}
-
-    @Override
-    public void schedule(Duration delay, Runnable task) {}
-
-    @Override
-    public long nanoTime() {
-      return 0;
-    }
-
-    @Override
-    public void useDirectory(Path directory) {}
-  }
 
   @Before
   public void start() throws IOException {
