@@ -36,8 +36,9 @@
     <fastOnly>true</fastOnly>
     <excludedGroups>milena.testing.Slow</excludedGroups>
     <maven.test.redirectTestOutputToFile>${fastOnly}</maven.test.redirectTestOutputToFile>
-    <!-- These slow tests need the whole machine. ArchiveIT waits for a process of the lowest priority. -->
-    <alone>**/chaos/**/*IT.java, **/ArchiveIT.java</alone>
+    <!-- These slow tests need the whole machine. ArchiveIT waits for a process of the lowest priority,
+         and CentralBundleIT for a whole build. -->
+    <alone>**/chaos/**/*IT.java, **/ArchiveIT.java, **/CentralBundleIT.java</alone>
     <skipAlone>${skipITs}</skipAlone>
     <!-- bin/milena builds only the part of deploy/layout.xml that a command needs. -->
     <layout.target>layout</layout.target>
