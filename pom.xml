@@ -5,7 +5,7 @@
 
   <groupId>io.milena</groupId>
   <artifactId>milena</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <name>Milena</name>
   <description>Apache Kafka rebuilt as an actor system: Java on Akka, Kafka's wire protocol outside.</description>
 

@@ -24,7 +24,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <milena.artifact>milena-test</milena.artifact>
-    <milena.version>0.7.0</milena.version>
+    <milena.version>0.8.0</milena.version>
   </properties>
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <version>1</version>
   <properties>
     <milena.artifact>milena-test</milena.artifact>
-    <milena.version>0.7.0</milena.version>
+    <milena.version>0.8.0</milena.version>
   </properties>
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
   <artifactId>embedding</artifactId>
   <version>1</version>
   <properties>
-    <milena.version>0.7.0</milena.version>
+    <milena.version>0.8.0</milena.version>
   </properties>
   <dependencies>
     <dependency>
