@@ -69,6 +69,12 @@ public record BrokerConfig(
     return BrokerConfigParser.running(layers.with(ofCluster, ofBroker));
   }
 
+  /** What the listeners for clients demand; nothing on a node that is only a controller. */
+  public Protection clientProtection() {
+    return Protection.of(
+        listeners.forClients().stream().map(each -> security.get(each.name())).toList());
+  }
+
   public boolean isBroker() {
     return roles.contains(Role.BROKER);
   }
