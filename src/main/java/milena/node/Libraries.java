@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the versions of libraries that an embedding application's build may change, as Spring Boot
- * does. With older versions, classes or methods would be missing at run time.
+ * does. With other versions, classes or methods would be missing at run time.
  */
 public final class Libraries {
 
@@ -31,7 +31,7 @@ public final class Libraries {
   private Libraries() {}
 
   /**
-   * @throws CannotStart when the versions are too old
+   * @throws CannotStart when a version is too old or too new
    */
   public static void require() {
     require(KafkaLibrary.VERSION, Version.class.getPackage().getImplementationVersion());
@@ -51,7 +51,13 @@ public final class Libraries {
               .formatted(KAFKA, OLDEST_KAFKA, NETTY, kafka, netty));
     }
     if (compareMinor(kafka, KAFKA) > 0) {
-      warnOfUntested("kafka-clients", kafka, KAFKA);
+      throw new CannotStart(
+          ("A Milena node uses internal classes of kafka-clients %s or %s, but this application's"
+                  + " build has chosen %s. Pin org.apache.kafka:kafka-clients:%1$s and"
+                  + " org.apache.kafka:kafka-group-coordinator-api:%1$s; with Spring Boot, set the"
+                  + " property kafka.version. To keep %3$s in tests, depend on milena-test instead"
+                  + " of milena.")
+              .formatted(KAFKA, OLDEST_KAFKA, kafka));
     }
   }
 
@@ -65,7 +71,7 @@ public final class Libraries {
     }
     // Earlier releases started on Akka 2.7.
     if (compareMinor(akka, AKKA) != 0) {
-      warnOfUntested("Akka", akka, AKKA);
+      LoggerFactory.getLogger(Libraries.class).warn(LibraryVersions.untested("Akka", akka, AKKA));
     }
   }
 
@@ -124,10 +130,5 @@ public final class Libraries {
     } catch (IOException e) {
       return "(unknown)";
     }
-  }
-
-  private static void warnOfUntested(String library, String found, String supported) {
-    LoggerFactory.getLogger(Libraries.class)
-        .warn(LibraryVersions.untested(library, found, supported));
   }
 }

@@ -48,8 +48,18 @@ public class LibrariesTest extends JUnitSuite {
   }
 
   @Test
-  public void bothMinorVersionsAndNewerOnesStart() {
-    for (String kafka : List.of("4.3.0", "4.3.2", "4.4.0", "4.10.0", "5.0.0-SNAPSHOT")) {
+  public void aNewerMinorVersionIsRejected() {
+    for (String kafka : List.of("4.5.0", "4.10.0", "5.0.0-SNAPSHOT", "8.5.0-ccs")) {
+      String message =
+          Assert.assertThrows(CannotStart.class, () -> Libraries.require(kafka, null)).getMessage();
+      assertTrue(message, message.contains("chosen " + kafka));
+      assertTrue(message, message.contains("Pin org.apache.kafka:kafka-clients:4.4.0"));
+    }
+  }
+
+  @Test
+  public void bothMinorVersionsStart() {
+    for (String kafka : List.of("4.3.0", "4.3.2", "4.4.0", "4.4.9", "8.4.0-ccs")) {
       Libraries.require(kafka, "4.2.7.Final");
     }
     Libraries.require(KafkaLibrary.UNKNOWN, null);
