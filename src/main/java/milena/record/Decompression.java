@@ -22,6 +22,9 @@ final class Decompression {
   private static final long SNAPPY_MAGIC = 0x82534e4150505900L;
   private static final int SNAPPY_HEADER_SIZE = 16;
 
+  /** Before 1.1.10.12, which an application may lack, Snappy recurses for each empty stream. */
+  private static final int SNAPPY_EMPTY_STREAMS_MAX = 1000;
+
   /** Made for the first compressed batch, and kept for the next. */
   private CodecBuffers buffers;
 
@@ -79,11 +82,19 @@ final class Decompression {
       return;
     }
     in.position(in.position() + SNAPPY_HEADER_SIZE);
+    int emptyStreams = 0;
     while (in.hasRemaining()) {
       if (in.remaining() >= SNAPPY_HEADER_SIZE && in.getLong(in.position()) == SNAPPY_MAGIC) {
         in.position(in.position() + SNAPPY_HEADER_SIZE); // streams may be concatenated
+        if (++emptyStreams > SNAPPY_EMPTY_STREAMS_MAX) {
+          throw new InvalidRecordException(
+              "The batch has more than "
+                  + SNAPPY_EMPTY_STREAMS_MAX
+                  + " empty snappy streams in a row");
+        }
         continue;
       }
+      emptyStreams = 0;
       int size = in.remaining() < 4 ? -1 : in.getInt();
       if (size <= 0 || size > in.remaining()) {
         throw new InvalidRecordException("A snappy chunk can't have the size " + size);

@@ -74,6 +74,26 @@ public class BatchValidatorTest extends JUnitSuite {
   }
 
   @Test
+  public void emptySnappyStreamsDoNotOverflowTheStack() {
+    assertEquals(Errors.NONE, check(behindEmptyStreams(1000)).error());
+    assertEquals(Errors.INVALID_RECORD, check(behindEmptyStreams(60_000)).error());
+  }
+
+  /** An empty stream is only a header. */
+  private static ByteBuffer behindEmptyStreams(int count) {
+    ByteBuffer valid = two(Compression.snappy().build());
+    ByteBuffer batch = ByteBuffer.allocate(valid.remaining() + 16 * count);
+    batch.put(valid.slice(0, RecordBatch.HEADER_SIZE));
+    for (int i = 0; i < count; i++) {
+      batch.put(valid.slice(RecordBatch.HEADER_SIZE, 16));
+    }
+    batch.put(valid.position(RecordBatch.HEADER_SIZE)).flip();
+    batch.putInt(RecordBatch.LENGTH, batch.getInt(RecordBatch.LENGTH) + 16 * count);
+    RecordBatch.at(batch, 0).renewCrc();
+    return batch;
+  }
+
+  @Test
   public void corruptBytesAreRejected() {
     ByteBuffer batch = two(Compression.NONE);
     batch.put(70, (byte) (batch.get(70) ^ 1));
