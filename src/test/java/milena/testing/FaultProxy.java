@@ -46,6 +46,8 @@ public final class FaultProxy implements AutoCloseable {
     UNAVAILABLE,
     /** 403 AccessDenied. */
     DENIED,
+    /** 403 InvalidObjectState. */
+    ARCHIVED,
     /** 404 NoSuchKey. */
     MISSING,
     /** 507, as a server says whose disk is full. */
@@ -216,6 +218,7 @@ public final class FaultProxy implements AutoCloseable {
     return switch (fault) {
       case UNAVAILABLE -> error(503, "SlowDown");
       case DENIED -> error(403, "AccessDenied");
+      case ARCHIVED -> error(403, "InvalidObjectState");
       case MISSING -> error(404, "NoSuchKey");
       case FULL -> error(507, "XMinioStorageFull");
       default -> null;

@@ -97,6 +97,9 @@ final class S3Failures {
     return switch (code) {
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "ExpiredToken", "InvalidToken" ->
           " (check the credentials)";
+      case "InvalidObjectState" ->
+          " (the object is archived: restore it in the object store, and turn off the bucket's"
+              + " lifecycle rules and Intelligent-Tiering tiers that archive objects)";
       case "RequestTimeTooSkewed" -> " (set this machine's clock)";
       case "AuthorizationHeaderMalformed", "PermanentRedirect" -> " (check milena.tier.s3.region)";
       case "BadDigest" -> " (the upload was corrupted in transit: check proxies and the network)";

@@ -127,6 +127,7 @@ public class S3ObjectsIT extends ObjectStoreContract {
   public void eachRejectionHasItsReason() throws IOException {
     assertRejection(Fault.UNAVAILABLE, "503 SlowDown (it is overloaded or unavailable)");
     assertRejection(Fault.DENIED, "403 AccessDenied (check the credentials, and that they may");
+    assertRejection(Fault.ARCHIVED, "403 InvalidObjectState (the object is archived: restore it");
     assertRejection(Fault.FULL, "507 XMinioStorageFull (it is full)");
     proxy.reject();
     assertFails(proxy.endpoint() + " accepts no connections", () -> proxied.list(""));
