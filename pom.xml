@@ -48,7 +48,7 @@
     <!-- An application that embeds Milena may pin Kafka's libraries to this version or later. -->
     <kafka.oldest>4.3.1</kafka.oldest>
     <!-- Connect has its own version, which must be one that includes MirrorMaker and the file connectors. -->
-    <connect.version>4.3.1</connect.version>
+    <connect.version>4.3.2</connect.version>
     <!-- Kafka's tools and Connect use Milena's versions of these. -->
     <shared.libraries>HdrHistogram,jackson-annotations,jackson-core,jackson-databind,jackson-datatype-jdk8,jose4j,lz4-java,pcollections,re2j,scala-library,scala-reflect,slf4j-api,snappy-java,zstd-jni</shared.libraries>
     <jackson.version>2.23.1</jackson.version>
@@ -56,7 +56,11 @@
     <aws.version>2.59.7</aws.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jupiter.version>5.13.4</jupiter.version>
-    <log4j.version>2.25.4</log4j.version>
+    <!-- These are newer than Kafka's, whose versions have known vulnerabilities. -->
+    <lz4.version>1.11.4</lz4.version>
+    <snappy.version>1.1.10.12</snappy.version>
+    <zstd.version>1.6.0-1</zstd.version>
+    <log4j.version>2.25.5</log4j.version>
     <slf4j.version>2.0.20</slf4j.version>
   </properties>
 
@@ -171,11 +175,23 @@
       <artifactId>kafka-group-coordinator-api</artifactId>
       <version>${kafka.version}</version>
     </dependency>
-    <!-- kafka-clients brings this version for run time only; its errors are caught by name. -->
+    <!-- The codecs of kafka-clients. Milena catches Snappy's errors by name. -->
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>1.1.10.7</version>
+      <version>${snappy.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <version>${lz4.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <version>${zstd.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <!-- kafka-clients verifies OAUTHBEARER tokens with jose4j, and was built with this version. -->
     <dependency>
@@ -276,6 +292,47 @@
       <version>${aws.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- The SDK loads these for profiles with single sign-on. The modules above have their other dependencies. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sso</artifactId>
+      <version>${aws.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>ssooidc</artifactId>
+      <version>${aws.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>signin</artifactId>
+      <version>${aws.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>aws-json-protocol</artifactId>
+      <version>${aws.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
     <!-- Kafka's tiered storage plugins implement this API. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -365,7 +422,7 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <version>1.5.38</version>
+      <version>1.6.8</version>
       <optional>true</optional>
     </dependency>
 

@@ -17,10 +17,11 @@
       <artifactId>connect-mirror</artifactId>
       <version>${connect.version}</version>
     </dependency>
+    <!-- The build could not resolve 4.3.2 of this extension. It uses only Connect's public API. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-basic-auth-extension</artifactId>
-      <version>${connect.version}</version>
+      <version>4.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
