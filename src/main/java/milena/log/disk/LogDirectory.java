@@ -106,13 +106,15 @@ public final class LogDirectory implements Closeable {
   }
 
   /**
-   * Opens and locks the directory; creates it if missing.
+   * Opens and locks the directory. If it is missing, creates it without access for other users.
    *
    * @throws InUseException when another node has locked it
    * @throws IOException when the disk fails
    */
   public static LogDirectory open(Path path) throws IOException {
-    DurableFiles.createDirectories(path);
+    if (!Files.isDirectory(path)) {
+      PrivateDirectory.create(path);
+    }
     FileChannel file =
         FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     FileLock lock = null;

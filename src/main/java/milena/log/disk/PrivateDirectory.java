@@ -10,8 +10,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Creates directories and files for secrets, such as the keys and passwords in the metadata. Other
- * users of the machine can't read them; the owner and the group can.
+ * Creates directories and files for records and secrets, such as the passwords in the metadata.
+ * Other users of the machine can't read them; the owner and the group can.
  */
 public final class PrivateDirectory {
   private static final Set<PosixFilePermission> OF_OTHERS =

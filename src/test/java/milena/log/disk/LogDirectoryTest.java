@@ -4,10 +4,12 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNull;
 import static org.junit.Assert.assertTrue;
+import static org.junit.Assume.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -42,6 +44,18 @@ public class LogDirectoryTest extends JUnitSuite {
     assertEquals("another node is using it", rejected.getMessage());
     first.close();
     LogDirectory.open(path).close();
+  }
+
+  @Test
+  public void onlyANewDirectoryIsClosedToOtherUsers() throws Exception {
+    assumeTrue(path.getFileSystem().supportedFileAttributeViews().contains("posix"));
+    LogDirectory.open(path).close();
+    String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    assertTrue(mode, mode.matches("rwx...---"));
+
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+    LogDirectory.open(path).close();
+    assertEquals("rwxr-xr-x", PosixFilePermissions.toString(Files.getPosixFilePermissions(path)));
   }
 
   @Test
