@@ -1,11 +1,15 @@
 package milena.cli;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertTrue;
 
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import milena.testing.Programs;
 import org.junit.Rule;
 import org.junit.Test;
@@ -14,6 +18,8 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The settings that the container image makes from its variables and files. */
 public class ImageSettingsTest extends JUnitSuite {
+  private static final String RUN = "etc/kafka/docker/run";
+
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
 
   @Test
@@ -57,9 +63,7 @@ public class ImageSettingsTest extends JUnitSuite {
   public void aMountedApplicationConfIsTheNodes() throws Exception {
     Path root = install();
     write("mnt/shared/config/application.conf", "akka.loglevel = INFO");
-    Shell.run(
-        Map.of("CLUSTER_ID", "id", "KAFKA_LOG_DIRS", root + "/data"),
-        root.resolve("etc/kafka/docker/run"));
+    Shell.run(Map.of("CLUSTER_ID", "id", "KAFKA_LOG_DIRS", root + "/data"), root.resolve(RUN));
     assertEquals(
         "akka.loglevel = INFO", Files.readString(root.resolve("opt/kafka/application.conf")));
   }
@@ -104,10 +108,41 @@ public class ImageSettingsTest extends JUnitSuite {
     Files.delete(root.resolve("opt/kafka/config"));
     Files.createDirectory(root.resolve("tmp"));
 
-    Shell.run(Map.of("KAFKA_LOG_DIRS", root + "/data"), root.resolve("etc/kafka/docker/run"));
+    Shell.run(Map.of("KAFKA_LOG_DIRS", root + "/data"), root.resolve(RUN));
 
     assertEquals(
         "log.dirs=" + root + "/data\n", Files.readString(root.resolve("tmp/server.properties")));
+  }
+
+  @Test
+  public void dataGoesToTheVolumeUnlessItIsElsewhere() throws Exception {
+    Path root = install();
+    Path volume = Files.createDirectories(root.resolve("var/lib/kafka/data"));
+    assertEquals(volume, defaultDirectory(root, Map.of()));
+    assertEquals(volume, defaultDirectory(root, Map.of("KAFKA_NODE_ID", "1")));
+
+    for (String earlier : List.of("tmp/kraft-combined-logs", "tmp/kafka-logs")) {
+      Path mounted = Files.createDirectories(root.resolve(earlier));
+      assertEquals("the volume has data", volume, defaultDirectory(root, Map.of()));
+
+      Files.delete(volume.resolve("meta.properties"));
+      assertEquals("an empty mount", mounted, defaultDirectory(root, Map.of()));
+      assertEquals("an earlier release's data", mounted, defaultDirectory(root, Map.of()));
+
+      write("var/lib/kafka/data/meta.properties", "");
+      String refusal = Shell.run(Map.of(), "sh", "-c", "! \"$0\" 2>&1", root.resolve(RUN));
+      assertTrue(refusal, refusal.contains("set KAFKA_LOG_DIRS to one of them"));
+      Shell.run(Map.of(), "rm", "-r", mounted);
+    }
+  }
+
+  private static Path defaultDirectory(Path root, Map<String, String> variables) throws Exception {
+    Shell.run(variables, root.resolve(RUN));
+    Properties settings = new Properties();
+    settings.load(
+        new StringReader(Files.readString(root.resolve("opt/kafka/config/server.properties"))));
+    assertEquals(null, settings.getProperty("log.dirs"));
+    return Path.of(settings.getProperty("log.dir"));
   }
 
   private Path install() throws Exception {
@@ -124,11 +159,14 @@ public class ImageSettingsTest extends JUnitSuite {
     Path root = install();
     Shell.run(
         Map.of("CLUSTER_ID", "id", "KAFKA_LOG_DIRS", "%1$s/a , %1$s/b c ".formatted(root)),
-        root.resolve("etc/kafka/docker/run"));
+        root.resolve(RUN));
     for (String directory : List.of("a", "b c")) {
       assertEquals(
           "version=1\ncluster.id=id\n",
           Files.readString(root.resolve(directory).resolve("meta.properties")));
+      assertEquals(
+          "rwxr-x---",
+          PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve(directory))));
     }
     assertSettings(
         List.of("KAFKA_ADVERTISED_LISTENERS=A://[::1]:1, B://other:2"),
