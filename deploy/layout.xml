@@ -165,7 +165,7 @@
 
   <!-- Kafka's tools and Connect, for bin/. The stamp tells bin/milena that they are complete. -->
   <target name="tools">
-    <delete><fileset dir="${out}" includes="tools.stamp lib/tools/* lib/connect/* kafka-tools/*"/></delete>
+    <delete><fileset dir="${out}" includes="tools.stamp lib/tools/* lib/connect/* libs/connect-file-* kafka-tools/*"/></delete>
     <resolve pom="libraries">
       <arg line="-Dkafka.version=${kafka.version} -Dconnect.version=${connect.version} -Dslf4j.version=${slf4j.version}"/>
       <arg line="-Dshared.libraries=${shared.libraries}"/>
