@@ -16,7 +16,7 @@ public final class HostNames {
   /** The setting that lists further names. */
   public static final String SETTING = "milena.http.names";
 
-  static final String REJECTION =
+  public static final String REJECTION =
       "This node doesn't accept that host name. Use its IP address, or list the name in "
           + SETTING
           + ".";
@@ -28,11 +28,6 @@ public final class HostNames {
    */
   public HostNames(Collection<String> names) {
     this.names = names.stream().map(HostNames::name).collect(Collectors.toUnmodifiableSet());
-  }
-
-  /** The response to a request with a foreign name. */
-  public static HttpReply rejection() {
-    return HttpReply.text(421, REJECTION);
   }
 
   /**

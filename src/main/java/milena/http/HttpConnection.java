@@ -20,9 +20,12 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
+import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.stream.ChunkedInput;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -101,14 +104,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
   private CompletionStage<HttpReply> respond(ChannelHandlerContext ctx, FullHttpRequest request) {
     if (!request.decoderResult().isSuccess()) {
-      return reject(400, "This is not an HTTP request.");
-    }
-    InetSocketAddress own = (InetSocketAddress) ctx.channel().localAddress();
-    InetSocketAddress peer = (InetSocketAddress) ctx.channel().remoteAddress();
-    Optional<String> foreignHost = names.foreign(request.headers().get(HOST));
-    // Elsewhere, Prometheus and load balancers come by any name, and only the console checks it.
-    if (own.getAddress().isLoopbackAddress() && foreignHost.isPresent()) {
-      return reject(421, HostNames.REJECTION);
+      return undecodable(request.decoderResult().cause());
     }
     HttpRequest whole;
     try {
@@ -119,10 +115,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
               request.uri(),
               request.headers(),
               ByteBufUtil.getBytes(request.content()),
-              proxies.client(peer.getAddress(), request.headers().getAll(Proxies.HEADER)),
-              foreignHost,
-              Optional.ofNullable(ctx.pipeline().get(SslHandler.class))
-                  .map(tls -> tls.engine().getSession()));
+              peer(ctx, request));
     } catch (IllegalArgumentException e) {
       return reject(400, "The path or the query is wrong: " + e.getMessage());
     }
@@ -134,6 +127,32 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** The decoder reads nothing after a failure, so the response closes the connection. */
+  private CompletionStage<HttpReply> undecodable(Throwable cause) {
+    CompletionStage<HttpReply> response;
+    if (cause instanceof TooLongHttpHeaderException) {
+      int kibibytes = profile.headerBytesMax() >> 10;
+      response = reject(431, "The request's headers are larger than " + kibibytes + " KiB.");
+    } else if (cause instanceof TooLongHttpLineException) {
+      response = reject(414, "The request's path and query are too long.");
+    } else {
+      response = reject(400, "This is not an HTTP request.");
+    }
+    return response.thenApply(each -> each.with("Connection", "close"));
+  }
+
+  private Peer peer(ChannelHandlerContext ctx, FullHttpRequest request) {
+    InetAddress own = ((InetSocketAddress) ctx.channel().localAddress()).getAddress();
+    InetAddress remote = ((InetSocketAddress) ctx.channel().remoteAddress()).getAddress();
+    return new Peer(
+        proxies.client(remote, request.headers().getAll(Proxies.HEADER)),
+        proxies.isProxy(remote),
+        own.isLoopbackAddress(),
+        names.foreign(request.headers().get(HOST)),
+        Optional.ofNullable(ctx.pipeline().get(SslHandler.class))
+            .map(tls -> tls.engine().getSession()));
   }
 
   private CompletionStage<HttpReply> reject(int status, String reason) {

@@ -2,6 +2,7 @@ package milena.http;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Handles the requests below the path for which it is registered. */
 @FunctionalInterface
@@ -11,6 +12,11 @@ public interface HttpHandler {
    * gets the status 500.
    */
   CompletionStage<HttpReply> respond(HttpRequest request);
+
+  /** The whole paths among which this handler chooses, with variables such as {@code {id}}. */
+  default Stream<String> paths() {
+    return Stream.empty();
+  }
 
   /** Responds to every request with this line of plain text. */
   static HttpHandler text(int status, String line) {

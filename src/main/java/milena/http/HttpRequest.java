@@ -2,12 +2,10 @@ package milena.http;
 
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLSession;
 
 /**
  * Represents a complete HTTP request.
@@ -18,9 +16,6 @@ import javax.net.ssl.SSLSession;
  * @param query each parameter's values
  * @param headers by names in any case
  * @param body at most {@link HttpServer#MAX_BODY_BYTES}
- * @param client where the request comes from, also behind {@link Proxies}
- * @param foreignHost the name by which the client calls this node, unless {@link HostNames} has it
- * @param tls empty on a plaintext connection
  */
 public record HttpRequest(
     String method,
@@ -29,32 +24,15 @@ public record HttpRequest(
     Map<String, List<String>> query,
     HttpHeaders headers,
     byte[] body,
-    InetAddress client,
-    Optional<String> foreignHost,
-    Optional<SSLSession> tls) {
+    Peer peer) {
 
   /**
    * @throws IllegalArgumentException when the path or the query can't be decoded
    */
-  static HttpRequest of(
-      String method,
-      String uri,
-      HttpHeaders headers,
-      byte[] body,
-      InetAddress client,
-      Optional<String> foreignHost,
-      Optional<SSLSession> tls) {
+  static HttpRequest of(String method, String uri, HttpHeaders headers, byte[] body, Peer peer) {
     QueryStringDecoder decoder = new QueryStringDecoder(uri);
     return new HttpRequest(
-        method,
-        decoder.path(),
-        decoder.rawPath(),
-        decoder.parameters(),
-        headers,
-        body,
-        client,
-        foreignHost,
-        tls);
+        method, decoder.path(), decoder.rawPath(), decoder.parameters(), headers, body, peer);
   }
 
   /**
@@ -65,6 +43,11 @@ public record HttpRequest(
         .skip(1)
         .map(segment -> new QueryStringDecoder(segment).path())
         .toList();
+  }
+
+  /** Whether a query parameter is {@code true}. */
+  public boolean flag(String name) {
+    return parameter(name).filter("true"::equals).isPresent();
   }
 
   /** The first value of a query parameter. */

@@ -15,6 +15,7 @@ import io.netty.handler.stream.ChunkedWriteHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -40,7 +41,7 @@ public final class HttpServer implements AutoCloseable {
   private final OpenConnections connections;
   private final Channel socket;
 
-  /** Adds TLS to a connection; null if the port has no optional TLS. */
+  /** Adds TLS to a connection; null if the port has no TLS. */
   private volatile Consumer<Channel> optionalTls;
 
   private HttpServer(
@@ -94,6 +95,11 @@ public final class HttpServer implements AutoCloseable {
     optionalTls = addTls;
   }
 
+  /** Lists every path that a handler serves, so that a test can leave none out. */
+  public List<String> paths() {
+    return routes.paths();
+  }
+
   /** Where the server is bound. */
   public InetSocketAddress address() {
     return (InetSocketAddress) socket.localAddress();
@@ -116,7 +122,6 @@ public final class HttpServer implements AutoCloseable {
         .channel(EventLoops.serverChannel())
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
-        .childOption(ChannelOption.AUTO_READ, false)
         .childHandler(
             new ChannelInitializer<Channel>() {
               @Override
@@ -127,22 +132,11 @@ public final class HttpServer implements AutoCloseable {
   }
 
   private void accept(Channel channel) {
+    if (!profile.isServing().getAsBoolean()) {
+      channel.close();
+      return;
+    }
     connections.opened(channel);
-    profile
-        .prepare()
-        .apply(channel)
-        .whenCompleteAsync(
-            (prepared, failure) -> {
-              if (failure == null && channel.isOpen()) {
-                startReading(channel);
-              } else {
-                channel.close();
-              }
-            },
-            channel.eventLoop());
-  }
-
-  private void startReading(Channel channel) {
     channel.pipeline().addLast(new IdleStateHandler(0, 0, TIMEOUT_S));
     Consumer<Channel> addTls = optionalTls;
     if (addTls == null) {
@@ -150,14 +144,16 @@ public final class HttpServer implements AutoCloseable {
     } else {
       channel.pipeline().addLast(new TlsDetector(addTls, this::addHttp));
     }
-    channel.config().setAutoRead(true);
   }
 
   private void addHttp(Channel channel) {
     channel
         .pipeline()
         .addLast(
-            new HttpServerCodec(new HttpDecoderConfig().setMaxInitialLineLength(MAX_LINE_BYTES)))
+            new HttpServerCodec(
+                new HttpDecoderConfig()
+                    .setMaxInitialLineLength(MAX_LINE_BYTES)
+                    .setMaxHeaderSize(profile.headerBytesMax())))
         .addLast(new HttpServerKeepAliveHandler())
         .addLast(new BodyLimits(bodyBytes, profile))
         .addLast(new HttpObjectAggregator(MAX_BODY_BYTES))

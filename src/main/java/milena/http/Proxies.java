@@ -19,7 +19,7 @@ public final class Proxies {
   /** The setting that lists them. */
   public static final String SETTING = "milena.http.proxies";
 
-  static final String HEADER = "X-Forwarded-For";
+  public static final String HEADER = "X-Forwarded-For";
 
   private static final Logger LOG = LoggerFactory.getLogger("milena.http");
 
@@ -79,7 +79,7 @@ public final class Proxies {
         text.replaceFirst("^(\\[.*]|[^:]*):\\d+$", "$1"));
   }
 
-  private boolean isProxy(InetAddress address) {
+  boolean isProxy(InetAddress address) {
     InetSocketAddress any = new InetSocketAddress(address, 0);
     return networks.stream().anyMatch(network -> network.matches(any));
   }

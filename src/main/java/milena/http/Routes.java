@@ -1,8 +1,10 @@
 package milena.http;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /** Finds the handler with the longest path that a request's path begins with. Thread-safe. */
 final class Routes {
@@ -22,6 +24,13 @@ final class Routes {
         .filter(each -> isBelow(path, each.getKey()))
         .map(Map.Entry::getValue)
         .findFirst();
+  }
+
+  List<String> paths() {
+    return handlers.entrySet().stream()
+        .flatMap(each -> Stream.concat(Stream.of(each.getKey()), each.getValue().paths()))
+        .distinct()
+        .toList();
   }
 
   private static boolean isBelow(String path, String parent) {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /**
  * Completes a new connection's pipeline when its first bytes arrive, with TLS if they begin a
- * handshake. So health checks and metrics need no client certificate on the console's port.
+ * handshake. So health checks need no TLS, and other clients can be told that they do.
  */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
   private static final byte HANDSHAKE = 0x16;

@@ -1,11 +1,17 @@
 package milena.node;
 
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
+import static org.apache.kafka.common.resource.Resource.CLUSTER_NAME;
+import static org.apache.kafka.common.resource.ResourceType.CLUSTER;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,8 +20,13 @@ import milena.http.HttpProfile;
 import milena.http.HttpReply;
 import milena.http.HttpRequest;
 import milena.http.HttpServer;
+import milena.http.login.Gate;
+import milena.http.login.Rejection;
 import milena.http.metrics.MetricsPage;
-import milena.node.serving.NodeConsole;
+import milena.kafka.api.RequestContext;
+import milena.kafka.api.permission.Access;
+import milena.metrics.Metrics;
+import milena.node.serving.BrokerNetwork;
 import milena.node.settings.HttpSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +44,7 @@ final class NodeHttp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
 
   private final HttpServer server;
-  private final boolean mayWrite;
+  private final HttpSettings settings;
   private volatile boolean hasStarted;
 
   /** The run that is up; null while there is none. */
@@ -42,9 +53,9 @@ final class NodeHttp implements AutoCloseable {
   /** The latest run that began to start; null before the first. */
   private volatile RunningNode starting;
 
-  private NodeHttp(HttpServer server, boolean mayWrite) {
+  private NodeHttp(HttpServer server, HttpSettings settings) {
     this.server = server;
-    this.mayWrite = mayWrite;
+    this.settings = settings;
     server.serve(
         "/health/live",
         request -> health(() -> Optional.ofNullable(starting).flatMap(RunningNode::restartReason)));
@@ -62,8 +73,7 @@ final class NodeHttp implements AutoCloseable {
    */
   static NodeHttp open(HttpSettings settings) {
     try {
-      NodeHttp http =
-          new NodeHttp(settings.port().bind(HttpProfile.MONITORING), settings.mayWrite());
+      NodeHttp http = new NodeHttp(settings.port().bind(HttpProfile.MONITORING), settings);
       LOG.info(
           "Health checks, metrics and the console are on http://{}:{}.",
           settings.port().address().getHostString(),
@@ -82,16 +92,48 @@ final class NodeHttp implements AutoCloseable {
   /** A run serves clients. */
   void up(RunningNode started) {
     run = started;
-    server.serve(METRICS, new MetricsPage(started.core().metrics()));
+    Metrics metrics = started.core().metrics();
+    if (started.config().broker().isBroker()) {
+      BrokerNetwork network = started.network();
+      Gate gate = network.gate("the console or the metrics", settings.port().securedAs());
+      server.offerTls(gate::addTls);
+      server.serve(METRICS, new MetricsPage(metrics, Optional.of(mayReadNames(network, gate))));
+      started.console(gate, settings.mayWrite()).thenAccept(console -> serve(console, started));
+      if (gate.isSecured()) {
+        LOG.info(
+            "The console and the metrics are on {}. {}",
+            settings.port().url(gate.scheme(), address().getPort()),
+            gate.describe());
+      }
+    } else {
+      server.serve(METRICS, new MetricsPage(metrics, Optional.empty()));
+    }
     hasStarted = true;
-    started.console(mayWrite).thenAccept(console -> serve(console, started));
+  }
+
+  /** Kafka's own APIs show all topics, groups and users to those who may describe the cluster. */
+  private static Function<HttpRequest, CompletionStage<?>> mayReadNames(
+      BrokerNetwork network, Gate gate) {
+    return request ->
+        gate.admit(request)
+            .thenAccept(
+                user -> {
+                  RequestContext context = network.connection("metrics", gate, user).context();
+                  if (!network
+                      .authorizer()
+                      .map(
+                          each -> new Access(each, context).allows(DESCRIBE, CLUSTER, CLUSTER_NAME))
+                      .orElse(true)) {
+                    throw new Rejection(
+                        403, user.principal() + " lacks the permission DESCRIBE on the cluster.");
+                  }
+                });
   }
 
   /** The console comes later than its run, which may have ended meanwhile. */
-  private synchronized void serve(NodeConsole console, RunningNode of) {
+  private synchronized void serve(HttpHandler console, RunningNode of) {
     if (run == of) {
-      server.serve(CONSOLE, console.handler());
-      server.offerTls(console.addTls().orElse(null));
+      server.serve(CONSOLE, console);
     }
   }
 
@@ -101,6 +143,10 @@ final class NodeHttp implements AutoCloseable {
     server.offerTls(null);
     server.serve(CONSOLE, this::noConsole);
     server.serve(METRICS, NO_METRICS);
+  }
+
+  List<String> paths() {
+    return server.paths();
   }
 
   InetSocketAddress address() {
@@ -119,7 +165,7 @@ final class NodeHttp implements AutoCloseable {
 
   private CompletionStage<HttpReply> stoppable(HttpRequest request) {
     RunningNode current = run;
-    if (request.parameter("permanently").filter("true"::equals).isPresent()) {
+    if (request.flag("permanently")) {
       return health(() -> current == null ? Optional.of(whyStarting()) : current.removalObstacle());
     }
     Set<Integer> stopping;

@@ -2,6 +2,7 @@ package milena.node;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -116,6 +117,16 @@ final class NodeRuns implements NodeHandle {
       throw NodeHandle.noRegistry();
     }
     return rest.url();
+  }
+
+  /** The paths that the node's HTTP port serves, for tests. */
+  List<String> httpPaths() {
+    return http.orElseThrow().paths();
+  }
+
+  /** The paths that the schema registry serves, for tests. */
+  List<String> registryPaths() {
+    return rest.paths();
   }
 
   /** Whether the node was stopped or has ended on its own: no run follows. */

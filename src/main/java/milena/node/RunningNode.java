@@ -24,6 +24,8 @@ import milena.broker.raft.RatisMetadataLog;
 import milena.broker.raft.StoredMetadata;
 import milena.common.Problem;
 import milena.common.config.BrokerConfig;
+import milena.http.HttpHandler;
+import milena.http.login.Gate;
 import milena.kafka.api.ControllerClient;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
@@ -296,17 +298,12 @@ final class RunningNode implements NodeGuardian.EndListener {
     return Optional.ofNullable(streams.getNow(null));
   }
 
-  /** The web console; never completed on a node that is only a controller. */
-  CompletionStage<NodeConsole> console(boolean mayWrite) {
+  /** A broker's web console. */
+  CompletionStage<HttpHandler> console(Gate gate, boolean mayWrite) {
     return streams.thenApply(
         link ->
             NodeConsole.of(
-                core,
-                network.get(),
-                link,
-                mayWrite,
-                features.consolePages(),
-                features::topicSchemas));
+                network(), link, gate, mayWrite, features.consolePages(), features::topicSchemas));
   }
 
   /** Why this node should get no clients yet; empty if it should. */
@@ -341,7 +338,7 @@ final class RunningNode implements NodeGuardian.EndListener {
         .flatMap(parts -> parts.registry().all().stream())
         .filter(PartitionHandle::hasBacklog)
         .findAny()
-        .map(each -> "a follower of " + each.view().name() + " still lacks acknowledged records");
+        .map(any -> "a follower of this node still lacks acknowledged records");
   }
 
   /** Why the node should not be stopped for good. A controller may become a voter at any time. */

@@ -3,11 +3,9 @@ package milena.node;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import milena.common.Amounts;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -15,6 +13,7 @@ import milena.metadata.TopicImage;
 
 /**
  * Says whether the cluster can spare a running node, so that a rolling restart can wait for that.
+ * Health checks need no credentials, so the reasons name no topic.
  *
  * @param voters the ids of the controllers
  * @param lagging the voters that run, but don't keep up with the metadata log, such as one that was
@@ -47,12 +46,12 @@ record StopCheck(
 
   /** The replicas that would be missing if this node never returned. */
   Optional<String> remainingReplicas() {
-    Set<String> held = partitionsWhere((topic, partition) -> partition.replicas().contains(nodeId));
-    return held.isEmpty()
+    int held = countPartitions((topic, partition) -> partition.replicas().contains(nodeId));
+    return held == 0
         ? Optional.empty()
         : Optional.of(
             "this node would not return, but has replicas of %s. Keep it, or run 'milena reassign drain %d'"
-                .formatted(Amounts.firstOf(held), nodeId));
+                .formatted(inWords(held), nodeId));
   }
 
   /** Fewer than three controllers have no spare one by design. */
@@ -77,8 +76,8 @@ record StopCheck(
   }
 
   private Optional<String> partitions(Set<Integer> stopping) {
-    Set<String> needing =
-        partitionsWhere(
+    int needing =
+        countPartitions(
             (topic, partition) -> {
               int needed = minInSync.applyAsInt(topic);
               return partition.isr().contains(nodeId)
@@ -88,22 +87,25 @@ record StopCheck(
                           .count()
                       < needed;
             });
-    return needing.isEmpty()
+    return needing == 0
         ? Optional.empty()
         : Optional.of(
-            Amounts.firstOf(needing)
-                + " would have fewer than min.insync.replicas without this node");
+            inWords(needing) + " would have fewer than min.insync.replicas without this node");
   }
 
-  private Set<String> partitionsWhere(BiPredicate<String, PartitionImage> condition) {
-    Set<String> names = new TreeSet<>();
+  private static String inWords(int partitions) {
+    return partitions + (partitions == 1 ? " partition" : " partitions");
+  }
+
+  private int countPartitions(BiPredicate<String, PartitionImage> condition) {
+    int count = 0;
     for (TopicImage topic : image.topics().values()) {
-      for (int index = 0; index < topic.partitions().size(); index++) {
-        if (condition.test(topic.name(), topic.partition(index))) {
-          names.add(topic.name() + "-" + index);
+      for (PartitionImage partition : topic.partitions()) {
+        if (condition.test(topic.name(), partition)) {
+          count++;
         }
       }
     }
-    return names;
+    return count;
   }
 }

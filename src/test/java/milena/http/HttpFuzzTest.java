@@ -3,7 +3,6 @@ package milena.http;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Optional;
 import milena.testing.Fuzzer;
 import milena.testing.SeedRule;
 import org.junit.Rule;
@@ -22,14 +21,7 @@ public class HttpFuzzTest extends JUnitSuite {
         .text(
             List.of("/api/topic?name=a%20b&page=2", "/metrics?name[]=x;y#z"),
             uri ->
-                HttpRequest.of(
-                        "GET",
-                        uri,
-                        EmptyHttpHeaders.INSTANCE,
-                        new byte[0],
-                        PEER,
-                        Optional.empty(),
-                        Optional.empty())
+                HttpRequest.of("GET", uri, EmptyHttpHeaders.INSTANCE, new byte[0], Peer.at(PEER))
                     .parameter("name"));
   }
 

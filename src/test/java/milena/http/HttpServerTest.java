@@ -77,10 +77,11 @@ public class HttpServerTest extends JUnitSuite {
             "broken-http",
             1,
             1,
+            1024,
             (status, message) -> {
               throw new NoClassDefFoundError("for the test");
             },
-            HttpProfile.MONITORING.prepare());
+            () -> true);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (HttpServer other =
             HttpServer.bind(any, new HostNames(List.of()), new Proxies(List.of()), broken);
@@ -115,7 +116,7 @@ public class HttpServerTest extends JUnitSuite {
     assertEquals("/a b", request.path());
     assertEquals("ä", request.parameter("q").orElseThrow());
     assertArrayEquals(body, request.body());
-    assertEquals("192.0.2.7", request.client().getHostAddress());
+    assertEquals("192.0.2.7", request.peer().client().getHostAddress());
   }
 
   @Test
@@ -133,14 +134,27 @@ public class HttpServerTest extends JUnitSuite {
 
   /** A browser that a page has led to 127.0.0.1 by another name sends that name. */
   @Test
-  public void otherNamesOfALoopbackPortAreRejected() throws Exception {
-    server.serve("/", HttpHandler.text(200, "yours"));
+  public void handlersLearnOfForeignNames() throws Exception {
+    server.serve(
+        "/",
+        request ->
+            HttpHandler.text(request.peer().foreignHost().isEmpty() ? 200 : 421, "")
+                .respond(request));
     for (String own : List.of("localhost:80", "10.0.0.1", "[::1]:80", "console.EXAMPLE:443")) {
       assertEquals(own, "HTTP/1.1 200", raw("GET / HTTP/1.1\r\nHost: " + own + "\r\n\r\n", 12));
     }
     for (String other : List.of("a.example", "127.0.0.1.example", "localhost.example:80")) {
       assertEquals(other, "HTTP/1.1 421", raw("GET / HTTP/1.1\r\nHost: " + other + "\r\n\r\n", 12));
     }
+  }
+
+  @Test
+  public void largeTokensFitAndLargerHeadersAreNamedAsTheCause() throws Exception {
+    server.serve("/", HttpHandler.text(200, "yours"));
+    String request = "GET /%s HTTP/1.1\r\nCookie: %s\r\n\r\n";
+    assertEquals("HTTP/1.1 200", raw(request.formatted("", "t".repeat(60_000)), 12));
+    assertEquals("HTTP/1.1 431", raw(request.formatted("", "t".repeat(66_000)), 12));
+    assertEquals("HTTP/1.1 414", raw(request.formatted("p".repeat(33_000), ""), 12));
   }
 
   @Test

@@ -21,7 +21,7 @@ public class StopCheckTest extends JUnitSuite {
   public void aPartitionKeepsItsMinimumOfInSyncReplicas() {
     assertEquals(Optional.empty(), obstacle(List.of(1, 2, 3), List.of(1, 2, 3), 2));
     assertEquals(
-        Optional.of("orders-0 would have fewer than min.insync.replicas without this node"),
+        Optional.of("1 partition would have fewer than min.insync.replicas without this node"),
         obstacle(List.of(1, 2, 3), List.of(1, 2), 2));
     assertEquals("its last copy", true, obstacle(List.of(1, 2), List.of(1), 1).isPresent());
     assertEquals(
@@ -54,7 +54,7 @@ public class StopCheckTest extends JUnitSuite {
     List<Integer> all = List.of(1, 2, 3);
     StopCheck check = new StopCheck(1, image(all, all), Set.of(), Set.of(), topic -> 2);
     assertEquals(
-        Optional.of("orders-0 would have fewer than min.insync.replicas without this node"),
+        Optional.of("1 partition would have fewer than min.insync.replicas without this node"),
         check.obstacle(Set.of(3)));
     assertEquals(Optional.empty(), check.obstacle(Set.of(1, 4)));
   }
@@ -84,7 +84,7 @@ public class StopCheckTest extends JUnitSuite {
     ClusterImage image = image(List.of(1, 2, 3), List.of(2, 3));
     assertEquals(
         Optional.of(
-            "this node would not return, but has replicas of orders-0. Keep it, or run 'milena reassign drain 1'"),
+            "this node would not return, but has replicas of 1 partition. Keep it, or run 'milena reassign drain 1'"),
         new StopCheck(1, image, Set.of(), Set.of(), topic -> 1).remainingReplicas());
     assertEquals(
         Optional.empty(),

@@ -36,6 +36,9 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.security.auth.x500.X500Principal;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
 /**
  * A key with a certificate chain, issued in this JVM: keytool would take a second for each.
@@ -157,6 +160,15 @@ public record TestCertificate(KeyPair keys, List<X509Certificate> chain) {
             "ssl.keystore.certificate.chain", pem(chain),
             "ssl.truststore.type", "PEM",
             "ssl.truststore.certificates", pem(chain.subList(chain.size() - 1, chain.size()))));
+  }
+
+  /** For a client with these {@code ssl.} settings of Kafka's clients. */
+  public static SSLContext context(Map<String, ?> settings) {
+    try (DefaultSslEngineFactory tls = new DefaultSslEngineFactory()) {
+      tls.configure(
+          new AbstractConfig(new ConfigDef().withClientSslSupport(), settings, false).values());
+      return tls.sslContext();
+    }
   }
 
   /** For a client that trusts only the certificate in this PEM file. */

@@ -76,10 +76,19 @@ public final class TokenServer implements AutoCloseable {
     return token(user, lifetimeS, key);
   }
 
+  /** A valid token for another application, as an ID token is. */
+  public String tokenFor(String audience, String user) {
+    return token(audience, user, 600, key);
+  }
+
   public static String token(String user, int lifetimeS, RsaJsonWebKey key) {
+    return token(AUDIENCE, user, lifetimeS, key);
+  }
+
+  private static String token(String audience, String user, int lifetimeS, RsaJsonWebKey key) {
     JwtClaims claims = new JwtClaims();
     claims.setSubject(user);
-    claims.setAudience(AUDIENCE);
+    claims.setAudience(audience);
     claims.setIssuer(ISSUER);
     claims.setIssuedAtToNow();
     claims.setExpirationTimeMinutesInTheFuture(lifetimeS / 60f);

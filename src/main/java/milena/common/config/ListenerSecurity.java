@@ -143,6 +143,11 @@ public record ListenerSecurity(
     return protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
   }
 
+  /** Whether a handshake fails without a trusted client certificate. */
+  public boolean needsCertificate() {
+    return usesTls() && "required".equals(values.get(BrokerSettings.CLIENT_AUTH));
+  }
+
   /** The SASL mechanisms that clients may use. */
   public List<String> mechanisms() {
     return list("sasl.enabled.mechanisms");

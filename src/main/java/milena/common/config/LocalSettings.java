@@ -37,13 +37,18 @@ public final class LocalSettings {
                           + " offsets and produce records."),
               text("milena.http.names", "")
                   .doc(
-                      "Comma-separated host names that browsers may use for a console without"
-                          + " login. IP addresses, localhost, a Linux machine's own name and the"
+                      "Comma-separated host names that clients may use on a port without TLS and"
+                          + " authentication. IP addresses, localhost, a Linux machine's own name and the"
                           + " brokers' advertised hosts are always allowed."),
               text("milena.http.proxies", "")
                   .doc(
-                      "Comma-separated addresses or networks (10.0.0.0/8) of reverse proxies"
-                          + " whose X-Forwarded-For header is trusted."),
+                      "Comma-separated addresses or networks (10.0.0.0/8) of reverse proxies. They"
+                          + " may terminate TLS, and their X-Forwarded headers are trusted."),
+              text("milena.http.secured-as", "")
+                  .doc(
+                      "The one Kafka listener whose TLS and authentication the console and the"
+                          + " metrics have, even if others are stricter. Empty demands as much as"
+                          + " the strictest listeners."),
               text("milena.rest.listener", "")
                   .doc(
                       "The host:port of the schema registry's REST API, such as"
@@ -54,10 +59,7 @@ public final class LocalSettings {
                       "Whether the schema registry falls back to a free port if its port is in"
                           + " use. `milena dev` enables this."),
               text("milena.rest.secured-as", "")
-                  .doc(
-                      "The Kafka listener whose TLS certificates and users the schema registry"
-                          + " has. Empty selects the console's listener: the first with SCRAM or"
-                          + " PLAIN, otherwise the first for clients."),
+                  .doc("The same as `milena.http.secured-as`, for the schema registry."),
               text("milena.rest.origins", "")
                   .doc(
                       "Comma-separated origins, such as \"https://ui.example.com\", of web pages"

@@ -10,10 +10,7 @@ public record Protection(boolean tls, boolean authentication) {
   public static final Protection NONE = new Protection(false, false);
 
   public static Protection of(ListenerSecurity listener) {
-    boolean needsCertificate =
-        listener.usesTls()
-            && listener.text(BrokerSettings.CLIENT_AUTH).filter("required"::equals).isPresent();
-    return new Protection(listener.usesTls(), listener.usesSasl() || needsCertificate);
+    return new Protection(listener.usesTls(), listener.usesSasl() || listener.needsCertificate());
   }
 
   /**

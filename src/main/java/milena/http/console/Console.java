@@ -8,21 +8,24 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import milena.access.Requester;
 import milena.common.threads.ThreadFactories;
 import milena.common.threads.Threads;
-import milena.http.HostNames;
 import milena.http.HttpHandler;
 import milena.http.HttpReply;
 import milena.http.HttpRequest;
-import milena.http.login.LoginQueue;
-import milena.http.login.Sessions;
+import milena.http.Proxies;
+import milena.http.login.Gate;
+import milena.http.login.Rejection;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +37,10 @@ public final class Console implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Console.class);
   private static final String API = "/api/";
   private static final String LOGIN = API + "login";
+  private static final String LOGOUT = API + "logout";
+  private static final String SESSION = API + "session";
   private static final String LIVE = "live/";
   private static final int THREADS = 8;
-  private static final int SESSIONS_MAX = 1_000;
 
   /** The maximum number of requests that wait for a thread. Further requests are rejected. */
   private static final int WAITING_MAX = 500;
@@ -52,12 +56,9 @@ public final class Console implements HttpHandler {
   /** Browsers share cookies among the ports of a host, which may have several nodes. */
   private final String cookieName;
 
-  private final ClusterAccess everything;
   private final ConsoleApi api;
   private final Function<Requester, ClusterAccess> access;
-  private final ConsoleLogins logins;
-  private final Sessions sessions;
-  private final LoginQueue loginQueue = new LoginQueue();
+  private final Gate gate;
   private final Executor threads =
       Threads.pool(THREADS, WAITING_MAX, ThreadFactories.lowPriority("milena-console"));
 
@@ -73,7 +74,7 @@ public final class Console implements HttpHandler {
       boolean mayWrite,
       ClusterAccess everything,
       Function<Requester, ClusterAccess> access,
-      ConsoleLogins logins,
+      Gate gate,
       Map<String, ConsolePage> featurePages) {
     this.cookieName = "milena-session-" + self;
     this.api =
@@ -85,92 +86,83 @@ public final class Console implements HttpHandler {
             threads,
             System::currentTimeMillis,
             System::nanoTime);
-    this.sessions =
-        new Sessions(
-            SESSIONS_MAX,
-            System::nanoTime,
-            name -> logins.passwords().orElseThrow().passwords(name));
-    this.everything = everything;
     this.access = access;
-    this.logins = logins;
+    this.gate = gate;
+  }
+
+  @Override
+  public Stream<String> paths() {
+    return Stream.concat(
+        Stream.of(LOGIN, LOGOUT, SESSION),
+        api.routes().flatMap(route -> Stream.of(API + route, API + LIVE + route)));
   }
 
   @Override
   public CompletionStage<HttpReply> respond(HttpRequest request) {
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(this::route)
+        .exceptionally(failure -> failed(request.path(), failure));
+  }
+
+  private CompletionStage<HttpReply> route(HttpRequest request) {
     String path = request.path();
-    return logins
-        .authenticate(request)
-        .thenCompose(user -> respond(request, user))
-        .exceptionally(failure -> failed(path, failure));
-  }
-
-  /**
-   * @param authenticated the user of the request's token or certificate, or null
-   */
-  private CompletionStage<HttpReply> respond(HttpRequest request, Requester authenticated) {
-    String path = request.path();
-    // A foreign page gets no cookie, token or certificate, so it can only be anonymous.
-    if (authenticated == null && logins.passwords().isEmpty()) {
-      if (logins.hasToken(request)) {
-        return CompletableFuture.completedFuture(
-            HttpReply.text(401, "The token is invalid or has expired.")
-                .with("WWW-Authenticate", "Bearer error=\"invalid_token\""));
-      } else if (!logins.admitsAnonymous()) {
-        return CompletableFuture.completedFuture(HttpReply.text(403, logins.advice()));
-      } else if (!request.foreignHost().map(this::isAdvertised).orElse(true)) {
-        return CompletableFuture.completedFuture(HostNames.rejection());
-      }
+    String host = request.headers().get(HttpHeaderNames.HOST);
+    // Behind a proxy that isn't listed, the browser would come back over plain HTTP forever.
+    boolean isForwarded = request.headers().contains(Proxies.HEADER) || request.peer().isProxy();
+    if (path.equals("/") && gate.lacksTls(request) && host != null && !isForwarded) {
+      return CompletableFuture.completedFuture(
+          HttpReply.text(307, "This console needs https.")
+              .with("Location", "https://" + host + "/"));
     }
-    if (path.startsWith(API + LIVE)) {
-      return CompletableFuture.completedFuture(live(request, authenticated != null));
+    gate.requireTls(request);
+    gate.requireKnownHost(request);
+    if (!path.startsWith(API)) {
+      // The login form needs the files. Without a form, the first page says what is missing.
+      CompletionStage<?> admitted =
+          hasLoginForm() ? CompletableFuture.completedFuture(null) : user(request);
+      return admitted.thenApplyAsync(any -> ConsoleFiles.respond(request), threads);
     }
-    return path.equals(LOGIN)
-        ? login(request)
-        : CompletableFuture.supplyAsync(
-            () ->
-                path.startsWith(API)
-                    ? respondToApi(request, authenticated)
-                    : ConsoleFiles.respond(request),
-            threads);
+    if (request.method().equals("POST")) {
+      requireOwnPage(request);
+    } else if (!request.method().equals("GET")) {
+      throw new HttpFailure(405, "The console accepts only GET and POST.");
+    }
+    return switch (path) {
+      case LOGIN -> login(request);
+      case LOGOUT -> CompletableFuture.completedFuture(logout(request));
+      case SESSION -> session(request);
+      default ->
+          path.startsWith(API + LIVE)
+              ? user(request).thenApply(any -> live(request))
+              : user(request).thenApplyAsync(user -> respondToApi(request, user), threads);
+    };
   }
 
-  private boolean isAdvertised(String host) {
-    return everything.image().brokers().values().stream()
-        .flatMap(broker -> broker.listeners().values().stream())
-        .anyMatch(endpoint -> endpoint.host().equalsIgnoreCase(host));
+  private boolean hasLoginForm() {
+    return gate.policy().passwords().isPresent();
   }
 
-  private HttpReply respondToApi(HttpRequest request, Requester authenticated) {
+  private CompletableFuture<Requester> user(HttpRequest request) {
+    return gate.admit(request, token(request));
+  }
+
+  private HttpReply respondToApi(HttpRequest request, Requester user) {
     String route = request.path().substring(API.length());
-    try {
-      boolean isPost = request.method().equals("POST");
-      if (isPost) {
-        requireOwnPage(request);
-      } else if (!request.method().equals("GET")) {
-        throw new HttpFailure(405, "The console accepts only GET and POST.");
-      }
-      return switch (route) {
-        case "session" -> json(session(request, authenticated));
-        case "logout" -> logout(request);
-        default -> {
-          ClusterAccess cluster =
-              access.apply(authenticated == null ? user(request) : authenticated);
-          Query query = query(request);
-          yield json(
-              isPost
-                  ? api.write(cluster, route, query, request.body())
-                  : api.read(cluster, route, query));
-        }
-      };
-    } catch (RuntimeException e) {
-      return failed(request.path(), e);
-    }
+    ClusterAccess cluster = access.apply(user);
+    return json(
+        request.method().equals("POST")
+            ? api.write(cluster, route, query(request), request.body())
+            : api.read(cluster, route, query(request)));
   }
 
   private static HttpReply failed(String path, Throwable failure) {
     Throwable cause = Errors.maybeUnwrapException(failure);
     if (cause instanceof HttpFailure known) {
       return rejected(known);
+    } else if (cause instanceof Rejection rejection) {
+      return path.startsWith(API)
+          ? rejected(new HttpFailure(rejection.status(), rejection.getMessage()))
+          : HttpReply.text(rejection.status(), rejection.getMessage());
     } else if (cause instanceof RejectedExecutionException) {
       return rejected(new HttpFailure(503, "The console is overloaded. Retry shortly."));
     }
@@ -202,35 +194,39 @@ public final class Console implements HttpHandler {
     }
   }
 
-  private Map<String, Object> session(HttpRequest request, Requester authenticated) {
-    Map<String, Object> session = new LinkedHashMap<>();
-    session.put("login", authenticated == null && logins.passwords().isPresent());
-    session.put(
-        "user", name(authenticated == null ? sessions.find(token(request)) : authenticated));
-    session.put("write", api.mayWrite());
-    return session;
+  private CompletionStage<HttpReply> session(HttpRequest request) {
+    boolean hasCookie = !token(request).isEmpty();
+    return user(request)
+        .handle(
+            (user, failure) -> {
+              if (failure != null && !(hasLoginForm() && isUnauthenticated(failure))) {
+                return failed(SESSION, failure);
+              }
+              boolean isNamed = user != null && !user.principal().equals(KafkaPrincipal.ANONYMOUS);
+              Map<String, Object> session = new LinkedHashMap<>();
+              session.put("login", hasLoginForm() && (user == null || hasCookie));
+              session.put("user", isNamed ? user.principal().getName() : null);
+              session.put("write", api.mayWrite());
+              return json(session);
+            });
   }
 
-  private static String name(Requester user) {
-    return user == null ? null : user.principal().getName();
+  private static boolean isUnauthenticated(Throwable failure) {
+    return Errors.maybeUnwrapException(failure) instanceof Rejection it && it.status() == 401;
   }
 
   /** Runs on the event loop, and rejects there whatever needs no hashing. */
   private CompletionStage<HttpReply> login(HttpRequest request) {
-    if (logins.passwords().isEmpty() || !request.method().equals("POST")) {
+    if (!hasLoginForm() || !request.method().equals("POST")) {
       throw HttpFailure.notFound("This login");
     }
-    requireOwnPage(request);
     if (request.body().length > LOGIN_BYTES_MAX) {
       throw new HttpFailure(403, "The user or the password is too long: the console takes 2 KiB.");
     }
-    var from = request.client();
     var requested = ConsoleApi.json(request.body());
     String user = requested.path("user").asText();
     String password = requested.path("password").asText();
-    return loginQueue
-        .submit(
-            () -> sessions.begin(user, () -> logins.passwords().get().check(user, password, from)))
+    return gate.logIn(request, user, password)
         .thenApply(
             token ->
                 token == null
@@ -239,16 +235,19 @@ public final class Console implements HttpHandler {
   }
 
   private HttpReply logout(HttpRequest request) {
-    if (request.method().equals("POST") && token(request) != null) {
-      sessions.end(token(request));
+    if (request.method().equals("POST")) {
+      gate.logOut(token(request));
     }
     return json(Map.of()).with("Set-Cookie", cookie("", "; Max-Age=0"));
   }
 
   private String cookie(String token, String more) {
-    return cookieName + "=" + token + "; HttpOnly; SameSite=Strict; Path=/" + more;
+    // The port also serves plain HTTP, over which a browser must not send the session.
+    String secure = gate.policy().protection().tls() ? "; Secure" : "";
+    return cookieName + "=" + token + "; HttpOnly; SameSite=Strict; Path=/" + secure + more;
   }
 
+  /** Empty without a cookie. */
   private String token(HttpRequest request) {
     String cookies = request.headers().get(HttpHeaderNames.COOKIE);
     if (cookies != null) {
@@ -258,26 +257,13 @@ public final class Console implements HttpHandler {
         }
       }
     }
-    return null;
+    return "";
   }
 
-  private Requester user(HttpRequest request) {
-    if (logins.passwords().isEmpty()) {
-      return Requester.anonymous(request.client());
-    }
-    Requester user = sessions.find(token(request));
-    if (user == null) {
-      throw new HttpFailure(401, "Log in first.");
-    }
-    // ACLs may name hosts, and a browser takes its cookie along to other networks.
-    return new Requester(user.principal(), request.client(), user.protocol());
-  }
-
-  private HttpReply live(HttpRequest request, boolean isAuthenticated) {
+  private HttpReply live(HttpRequest request) {
     String route = request.path().substring((API + LIVE).length());
     Query query = query(request);
-    Supplier<ClusterAccess> current =
-        () -> access.apply(isAuthenticated ? stillAuthenticated(request) : user(request));
+    Supplier<ClusterAccess> current = () -> access.apply(stillAdmitted(request));
     Supplier<Object> page = () -> api.read(current.get(), route, query);
     Supplier<Object> cluster = new LastSummary(current);
     return HttpReply.events(
@@ -294,14 +280,14 @@ public final class Console implements HttpHandler {
         });
   }
 
-  /** Valid credentials are cached, so a check that takes time means that they have expired. */
-  private Requester stillAuthenticated(HttpRequest request) {
-    CompletableFuture<Requester> check = logins.authenticate(request);
-    Requester user = check.exceptionally(overloaded -> null).getNow(null);
-    if (user == null) {
-      throw new HttpFailure(401, "The token has expired.");
+  /** Credentials can expire or be revoked while a page is open. Runs on the console's threads. */
+  private Requester stillAdmitted(HttpRequest request) {
+    try {
+      return user(request).join();
+    } catch (CompletionException | Rejection e) {
+      Throwable cause = Errors.maybeUnwrapException(e);
+      throw new HttpFailure(cause instanceof Rejection it ? it.status() : 503, cause.getMessage());
     }
-    return user;
   }
 
   private static Query query(HttpRequest request) {

@@ -1,5 +1,8 @@
 package milena.http.console;
 
+import static org.apache.kafka.common.config.ConfigResource.Type.BROKER;
+import static org.apache.kafka.common.config.ConfigResource.Type.TOPIC;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -9,11 +12,14 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import milena.health.Findings;
 import milena.health.HealthCheck;
 import milena.metadata.PartitionImage;
@@ -42,7 +48,8 @@ final class ConsoleApi {
   private final int self;
   private final ClusterAccess everything;
   private final boolean mayWrite;
-  private final Map<String, ConsolePage> featurePages;
+  private final Map<String, ConsolePage> pages = new HashMap<>();
+  private final Map<String, ConsolePage.Action> actions = new HashMap<>();
   private final LongSupplier clockMs;
   private final DiskUse disks;
   private final Traffic traffic;
@@ -66,42 +73,71 @@ final class ConsoleApi {
     this.self = self;
     this.everything = everything;
     this.mayWrite = mayWrite;
-    this.featurePages = featurePages;
     this.clockMs = clockMs;
     this.disks = new DiskUse(everything, executor, nanos);
     this.traffic = new Traffic(everything, nanos);
     this.topics = new TopicList(disks);
     this.records = new RecordSearch(nanos);
+    addPages();
+    addActions();
+    pages.putAll(featurePages);
+    featurePages.forEach(
+        (route, page) -> {
+          if (page instanceof ConsolePage.Action action) {
+            actions.put(route, action);
+          }
+        });
   }
 
   boolean mayWrite() {
     return mayWrite;
   }
 
+  /** The paths after {@code /api/}. */
+  Stream<String> routes() {
+    return Stream.concat(pages.keySet().stream(), actions.keySet().stream()).distinct();
+  }
+
   /**
    * @param route the path after {@code /api/}
    */
   Object read(ClusterAccess cluster, String route, Query query) {
-    String name = query.text("name", "");
-    return switch (route) {
-      case "cluster" -> ClusterSummary.of(cluster);
-      case "health" -> health(cluster);
-      case START -> StartPage.of(cluster, traffic, disks, clockMs.getAsLong());
-      case "topics" -> topics.list(cluster, query);
-      case "topic" -> TopicPage.of(cluster, name, query);
-      case "topic/producers" -> ProducerList.of(cluster, name);
-      case "topic/records" -> records.search(cluster, name, query);
-      case "topic/settings" ->
-          SettingsPage.of(
-              cluster, self, ConfigResource.Type.TOPIC, TopicList.find(cluster, name).name());
-      case "groups" -> GroupList.list(cluster, query);
-      case "group" -> GroupPage.of(cluster, name, query, clockMs.getAsLong());
-      case "brokers" -> BrokerList.of(cluster);
-      case "broker/settings" ->
-          SettingsPage.of(cluster, broker(cluster, query), ConfigResource.Type.BROKER, name);
-      case "access" -> AccessPage.of(cluster, self);
-      default -> featurePage(route).read(cluster, self, query);
-    };
+    ConsolePage page = pages.get(route);
+    if (page == null) {
+      throw new HttpFailure(404, "The console has no " + route + ".");
+    }
+    return page.read(cluster, self, query);
+  }
+
+  private void addPages() {
+    page("cluster", (cluster, query) -> ClusterSummary.of(cluster));
+    page("health", (cluster, query) -> health(cluster));
+    page(START, (cluster, query) -> StartPage.of(cluster, traffic, disks, clockMs.getAsLong()));
+    page("topics", topics::list);
+    page("topic", (cluster, query) -> TopicPage.of(cluster, name(query), query));
+    page("topic/producers", (cluster, query) -> ProducerList.of(cluster, name(query)));
+    page("topic/records", (cluster, query) -> records.search(cluster, name(query), query));
+    page(
+        "topic/settings",
+        (cluster, query) ->
+            SettingsPage.of(cluster, self, TOPIC, TopicList.find(cluster, name(query)).name()));
+    page("groups", GroupList::list);
+    page(
+        "group",
+        (cluster, query) -> GroupPage.of(cluster, name(query), query, clockMs.getAsLong()));
+    page("brokers", (cluster, query) -> BrokerList.of(cluster));
+    page(
+        "broker/settings",
+        (cluster, query) -> SettingsPage.of(cluster, broker(cluster, query), BROKER, name(query)));
+    page("access", (cluster, query) -> AccessPage.of(cluster, self));
+  }
+
+  private void page(String route, BiFunction<ClusterAccess, Query, Object> page) {
+    pages.put(route, (cluster, broker, query) -> page.apply(cluster, query));
+  }
+
+  private static String name(Query query) {
+    return query.text("name", "");
   }
 
   /** A check waits for dead brokers, and must not take the threads of other pages. */
@@ -119,44 +155,48 @@ final class ConsoleApi {
     }
   }
 
-  private ConsolePage featurePage(String path) {
-    ConsolePage page = featurePages.get(path);
-    if (page == null) {
-      throw new HttpFailure(404, "The console has no " + path + ".");
-    }
-    return page;
-  }
-
   Object write(ClusterAccess cluster, String route, Query query, byte[] body) {
     if (!mayWrite) {
       throw new HttpFailure(
           403, "This console is read-only. Set milena.http.write=true to allow changes.");
     }
-    String name = query.text("name", "");
-    ObjectNode requested = json(body);
-    return switch (route) {
-      case "topics" -> TopicActions.create(cluster, self, requested);
-      case "topic/records" -> RecordActions.send(cluster, name, requested, clockMs.getAsLong());
-      case "topic/delete" -> new TopicRemoval(cluster, self, name).delete(requested);
-      case "topic/empty" -> new TopicRemoval(cluster, self, name).empty(requested);
-      case "topic/settings" ->
-          configure(cluster, self, ConfigResource.Type.TOPIC, query, requested);
-      case "broker/settings" ->
-          configure(cluster, broker(cluster, query), ConfigResource.Type.BROKER, query, requested);
-      case "group/plan" -> GroupReset.plan(cluster, name, requested);
-      case "group/reset" -> GroupReset.execute(cluster, name, requested);
-      default -> {
-        if (featurePages.get(route) instanceof ConsolePage.Action action) {
-          yield action.write(cluster, query, body);
-        }
-        throw new HttpFailure(404, "The console can't change " + route + ".");
-      }
-    };
+    ConsolePage.Action action = actions.get(route);
+    if (action == null) {
+      throw new HttpFailure(404, "The console can't change " + route + ".");
+    }
+    json(body); // rejects what is no JSON object, also for a feature's action
+    return action.write(cluster, query, body);
+  }
+
+  private void addActions() {
+    actions.put("topics", (cluster, query, body) -> TopicActions.create(cluster, self, json(body)));
+    actions.put(
+        "topic/records",
+        (cluster, query, body) ->
+            RecordActions.send(cluster, name(query), json(body), clockMs.getAsLong()));
+    actions.put(
+        "topic/delete",
+        (cluster, query, body) -> new TopicRemoval(cluster, self, name(query)).delete(json(body)));
+    actions.put(
+        "topic/empty",
+        (cluster, query, body) -> new TopicRemoval(cluster, self, name(query)).empty(json(body)));
+    actions.put(
+        "topic/settings",
+        (cluster, query, body) -> configure(cluster, self, TOPIC, query, json(body)));
+    actions.put(
+        "broker/settings",
+        (cluster, query, body) ->
+            configure(cluster, broker(cluster, query), BROKER, query, json(body)));
+    actions.put(
+        "group/plan", (cluster, query, body) -> GroupReset.plan(cluster, name(query), json(body)));
+    actions.put(
+        "group/reset",
+        (cluster, query, body) -> GroupReset.execute(cluster, name(query), json(body)));
   }
 
   private Object configure(
       ClusterAccess cluster, int broker, ConfigResource.Type type, Query query, JsonNode body) {
-    CleanupChange change = TopicActions.change(type, query.text("name", ""), body);
+    CleanupChange change = TopicActions.change(type, name(query), body);
     if (!query.flag("confirm")) {
       var preview =
           new DataLossPreview(

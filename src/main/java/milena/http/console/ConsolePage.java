@@ -1,6 +1,6 @@
 package milena.http.console;
 
-/** A page that an optional feature adds to the console's JSON API. */
+/** A page of the console's JSON API. */
 @FunctionalInterface
 public interface ConsolePage {
   /**
@@ -12,7 +12,7 @@ public interface ConsolePage {
    */
   Object read(ClusterAccess cluster, int self, Query query);
 
-  /** A change that a feature adds. Only a writable console runs it, and only for a POST. */
+  /** A change. Only a writable console runs it, and only for a POST. */
   @FunctionalInterface
   interface Action extends ConsolePage {
     Object write(ClusterAccess cluster, Query query, byte[] body);

@@ -14,7 +14,7 @@ import milena.common.threads.Threads;
  * prior authentication. Only rejections are delayed, because other users may share an address.
  * Thread-safe.
  */
-public final class LoginQueue {
+final class LoginQueue {
   /** Logins that wait for their turn. Beyond, they are rejected. */
   static final int WAITING_MAX = 256;
 
@@ -31,7 +31,7 @@ public final class LoginQueue {
    *
    * @param check returns null if the password is wrong
    */
-  public <T> CompletableFuture<T> submit(Supplier<T> check) {
+  <T> CompletableFuture<T> submit(Supplier<T> check) {
     if (!places.tryAcquire()) {
       return CompletableFuture.failedFuture(
           new RejectedExecutionException("Too many logins are in progress. Retry shortly."));

@@ -1,24 +1,34 @@
 package milena.http.login;
 
-import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import milena.access.Requester;
-import milena.http.login.PasswordLogin.Login;
 
 /**
- * Tracks the users who are logged in, in memory only: after a restart, they log in again.
- * Thread-safe.
+ * Remembers checked credentials under a key, in memory only, until they expire or are revoked.
+ * Results are null for no user, and fail as those of {@link LoginQueue} do. Thread-safe.
  */
-public final class Sessions {
+final class Sessions {
+  /** How long credentials stay valid after a plugin or an identity provider has revoked them. */
+  static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long LIFETIME_NANOS = TimeUnit.HOURS.toNanos(12);
 
-  private record Session(Requester user, String name, Object passwords, long endNanos) {}
+  /**
+   * @param version identifies what the node knows of the user's credentials
+   * @param recheck null if each revocation changes the version, so that no password is kept
+   */
+  private record Session(
+      Requester user,
+      Supplier<Object> version,
+      Object checkedVersion,
+      Supplier<Login> recheck,
+      long checkedNanos,
+      long endNanos) {}
 
   private final Map<String, Session> sessions =
       new LinkedHashMap<>() {
@@ -30,66 +40,99 @@ public final class Sessions {
         }
       };
 
-  private final SecureRandom random = new SecureRandom();
   private final int limit;
   private final LongSupplier nanos;
-  private final Function<String, ?> passwords;
+  private final LoginQueue queue;
 
   /**
    * @param limit beyond it, the oldest session is dropped
-   * @param passwords identifies the current credentials of the user with this name
    */
-  public Sessions(int limit, LongSupplier nanos, Function<String, ?> passwords) {
+  Sessions(int limit, LongSupplier nanos, LoginQueue queue) {
     this.limit = limit;
     this.nanos = nanos;
-    this.passwords = passwords;
-  }
-
-  /** The user of a token, or null. */
-  public synchronized Requester find(String token) {
-    Session session = token == null ? null : sessions.get(token);
-    if (session != null && hasEnded(session)) {
-      sessions.remove(token);
-      return null;
-    }
-    return session == null ? null : session.user();
-  }
-
-  /** Without the user, or with another password, a session is worth nothing. */
-  private boolean hasEnded(Session session) {
-    return nanos.getAsLong() - session.endNanos() > 0
-        || !session.passwords().equals(passwords.apply(session.name()));
+    this.queue = queue;
   }
 
   /**
-   * Logs a user in. Returns the new session's token, or null if the login fails.
+   * Checks credentials, and starts a session unless the key has one.
    *
-   * @param name as the user has typed it
-   * @param check returns null if the password is wrong
+   * @param version identifies the user's current credentials; the session ends when it changes
+   * @param check returns null if the credentials are wrong
    */
-  public String begin(String name, Supplier<Login> check) {
-    byte[] bytes = new byte[24];
-    random.nextBytes(bytes);
-    String token = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-    return begin(token, name, check) == null ? null : token;
+  CompletableFuture<Requester> begin(String key, Supplier<Object> version, Supplier<Login> check) {
+    // A client's first requests often arrive together, and one check is enough for all of them.
+    return known(key, () -> valid(key) == null ? add(key, version, check) : rechecked(key));
   }
 
-  /** Starts a session with this token. Returns its user, or null if the check fails. */
-  Requester begin(String token, String name, Supplier<Login> check) {
-    Object before = passwords.apply(name); // the password may change during the check
+  /** Returns the user of a session. */
+  CompletableFuture<Requester> find(String key) {
+    return valid(key) == null
+        ? CompletableFuture.completedFuture(null)
+        : known(key, () -> rechecked(key));
+  }
+
+  synchronized void end(String key) {
+    sessions.remove(key);
+  }
+
+  private CompletableFuture<Requester> known(String key, Supplier<Requester> otherwise) {
+    Session session = valid(key);
+    return session == null || needsRecheck(session)
+        ? queue.submit(otherwise)
+        : CompletableFuture.completedFuture(session.user());
+  }
+
+  private synchronized Session valid(String key) {
+    Session session = sessions.get(key);
+    if (session != null
+        && (nanos.getAsLong() - session.endNanos() > 0
+            || !session.checkedVersion().equals(session.version().get()))) {
+      sessions.remove(key);
+      return null;
+    }
+    return session;
+  }
+
+  private boolean needsRecheck(Session session) {
+    return session.recheck() != null && nanos.getAsLong() - session.checkedNanos() > RECHECK_NANOS;
+  }
+
+  private Requester add(String key, Supplier<Object> version, Supplier<Login> check) {
+    Object before = version.get(); // the password may change during the check
     Login login = check.get();
-    return login == null ? null : add(token, login, name, before);
-  }
-
-  private synchronized Requester add(String token, Login login, String name, Object checkedBy) {
+    if (login == null) {
+      return null;
+    }
+    long now = nanos.getAsLong();
     long limitNanos = TimeUnit.MILLISECONDS.toNanos(login.limitMs());
-    long lifetimeNanos = limitNanos > 0 ? Math.min(limitNanos, LIFETIME_NANOS) : LIFETIME_NANOS;
-    sessions.put(
-        token, new Session(login.user(), name, checkedBy, nanos.getAsLong() + lifetimeNanos));
+    long end = now + (limitNanos > 0 ? Math.min(limitNanos, LIFETIME_NANOS) : LIFETIME_NANOS);
+    Supplier<Login> recheck = login.needsRechecks() ? check : null;
+    synchronized (this) {
+      sessions.put(key, new Session(login.user(), version, before, recheck, now, end));
+    }
     return login.user();
   }
 
-  public synchronized void end(String token) {
-    sessions.remove(token);
+  private Requester rechecked(String key) {
+    Session old = valid(key);
+    if (old == null || !needsRecheck(old)) {
+      return old == null ? null : old.user();
+    }
+    Login login = old.recheck().get();
+    if (login == null) {
+      end(key);
+      return null;
+    }
+    Session next =
+        new Session(
+            login.user(),
+            old.version(),
+            old.checkedVersion(),
+            old.recheck(),
+            nanos.getAsLong(),
+            old.endNanos());
+    synchronized (this) {
+      return sessions.replace(key, old, next) ? login.user() : null; // unless it has just ended
+    }
   }
 }

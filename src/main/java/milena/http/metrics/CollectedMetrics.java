@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import milena.metrics.Family;
 import milena.metrics.RecentQuantiles;
@@ -17,15 +18,44 @@ final class CollectedMetrics implements Samples {
   private static final double[] QUANTILES = {0.5, 0.75, 0.95, 0.98, 0.99, 0.999};
   private static final String[] QUANTILE_LABELS = {"0.50", "0.75", "0.95", "0.98", "0.99", "0.999"};
 
+  /**
+   * The labels whose values describe the node, and no topic, group, user or client. A series with
+   * any other label is no total, so a new label is hidden until it is listed here.
+   */
+  private static final Set<String> LABELS_OF_TOTALS =
+      Set.of(
+          "ackType",
+          "action",
+          "area",
+          "broker",
+          "current_state",
+          "delayedOperation",
+          "directory",
+          "error",
+          "gc",
+          "id",
+          "kind",
+          "listener",
+          "logDirectory",
+          "networkProcessor",
+          "protocol",
+          "request",
+          "resource",
+          "scan",
+          "state",
+          "version");
+
   private final Map<String, Series> families = new LinkedHashMap<>();
   private final long nowMs;
   private final Predicate<String> partitionsOf;
+  private final boolean onlyTotals;
 
   /**
    * @param nowMs decides which values are recent
    * @param partitionsOf the topics whose partitions have series of their own
    */
-  CollectedMetrics(long nowMs, Predicate<String> partitionsOf) {
+  CollectedMetrics(long nowMs, Predicate<String> partitionsOf, boolean onlyTotals) {
+    this.onlyTotals = onlyTotals;
     this.nowMs = nowMs;
     this.partitionsOf = partitionsOf;
   }
@@ -41,24 +71,32 @@ final class CollectedMetrics implements Samples {
 
   @Override
   public boolean wantsPartitionsOf(String topic) {
-    return partitionsOf.test(topic);
+    return !onlyTotals && partitionsOf.test(topic);
   }
 
   @Override
   public void add(Family family, double value, String... labels) {
-    if (shows(family)) {
+    if (includes(family, labels)) {
       of(family).add(value, Series.PLAIN, labels);
     }
   }
 
   @Override
   public void add(Family family, RecentQuantiles recent, String... labels) {
+    if (!includes(family, labels)) {
+      return;
+    }
     Series series = of(family);
     RecentQuantiles.Values values = recent.read(nowMs);
     for (int i = 0; i < QUANTILES.length && !values.isEmpty(); i++) {
       series.add(values.quantile(QUANTILES[i]), (byte) (Series.PLAIN + 1 + i), labels);
     }
     series.add(values.count(), Series.COUNT, labels);
+  }
+
+  private boolean includes(Family family, String[] labels) {
+    return shows(family)
+        && (!onlyTotals || LABELS_OF_TOTALS.containsAll(family.labels().subList(0, labels.length)));
   }
 
   private Series of(Family family) {

@@ -156,6 +156,10 @@ final class SaslMechanisms implements AutoCloseable {
     return limitsMs;
   }
 
+  boolean hasPlugin(String mechanism) {
+    return SecurityValues.ofMechanism(mechanism, CALLBACKS, values) != null;
+  }
+
   /** The password of a user in the JAAS entry of PLAIN. */
   Optional<String> plainPassword(String user) {
     return Optional.ofNullable(mechanisms.get("PLAIN"))

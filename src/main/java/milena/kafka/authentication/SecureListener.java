@@ -237,6 +237,11 @@ public final class SecureListener implements AutoCloseable {
         sasl.plainPassword(user));
   }
 
+  /** Whether a plugin knows this mechanism's users, so that {@link #passwords} misses changes. */
+  public boolean hasPlugin(String mechanism) {
+    return state.sasl().hasPlugin(mechanism);
+  }
+
   /**
    * Begins an exchange with a mechanism that the client has chosen.
    *

@@ -23,6 +23,7 @@ import milena.common.Problems;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.SettingsException;
+import milena.http.login.Gate;
 import milena.kafka.api.ApiRegistry;
 import milena.kafka.api.NodeIdentityCheck;
 import milena.kafka.api.data.FollowerFetchTimes;
@@ -236,6 +237,20 @@ public final class BrokerNetwork {
   /** A connection for requests from inside this JVM. */
   InProcessConnection connection(String id, Requester requester) {
     return new InProcessConnection(id, config.listeners().interBroker(), requester, eventLoop());
+  }
+
+  /** The same for a user of an HTTP port. Authorizers may trust the inter-broker listener more. */
+  public InProcessConnection connection(String id, Gate gate, Requester user) {
+    return new InProcessConnection(id, gate.policy().listener().listener(), user, eventLoop());
+  }
+
+  /**
+   * Returns a gate for an HTTP port. Call it after {@link #open}.
+   *
+   * @param securedAs the one listener that counts; empty for all
+   */
+  public Gate gate(String service, Optional<String> securedAs) {
+    return new Gate(service, securedAs, new OpenListeners(served.core(), server()));
   }
 
   /** The APIs of this broker; null before it is open. */

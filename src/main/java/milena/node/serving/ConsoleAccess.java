@@ -23,7 +23,6 @@ import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
 import milena.streams.link.ReadResponse;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.resource.ResourceType;
@@ -35,7 +34,6 @@ import org.apache.kafka.server.authorizer.Authorizer;
  *
  * @param authorizer empty if the user may do everything
  * @param connection stands for the user's, which has none
- * @param listener the one whose clients the console lets in
  */
 record ConsoleAccess(
     NodeCore core,
@@ -44,8 +42,7 @@ record ConsoleAccess(
     BrokerLink link,
     ApiTable apis,
     Optional<Authorizer> authorizer,
-    InProcessConnection connection,
-    String listener)
+    InProcessConnection connection)
     implements ClusterAccess {
 
   @Override
@@ -99,8 +96,13 @@ record ConsoleAccess(
   }
 
   @Override
+  public String listener() {
+    return connection.listenerName();
+  }
+
+  @Override
   public RequestContext user() {
-    return connection.context(ApiKeys.METADATA, (short) 0, connection.id());
+    return connection.context();
   }
 
   @Override

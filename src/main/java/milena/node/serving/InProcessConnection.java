@@ -72,6 +72,11 @@ public record InProcessConnection(
     return Calls.within(timeout, send(handlers, id, version, request));
   }
 
+  /** A context for checking permissions outside any request. */
+  public RequestContext context() {
+    return context(ApiKeys.METADATA, (short) 0, id);
+  }
+
   public RequestContext context(ApiKeys api, short version, String clientId) {
     return new RequestContext(this, api, version, 0, clientId, System.nanoTime(), RequestBody.NONE);
   }

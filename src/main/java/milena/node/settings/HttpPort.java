@@ -7,8 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import milena.common.StartFailure;
+import milena.common.config.BrokerConfig;
+import milena.common.config.ListenersConfig.Listener;
 import milena.common.config.LocalConfig;
 import milena.http.HostNames;
 import milena.http.HttpProfile;
@@ -19,10 +22,15 @@ import milena.http.Proxies;
  * Holds the settings that the HTTP ports of a node have in common, and binds such a port.
  *
  * @param names further host names that clients may use
+ * @param securedAs the Kafka listener whose TLS and users the port has; empty for all listeners
  * @param takesAnyPort whether any free port will do if that of the address is taken
  */
 public record HttpPort(
-    InetSocketAddress address, List<String> names, Proxies proxies, boolean takesAnyPort) {
+    InetSocketAddress address,
+    List<String> names,
+    Proxies proxies,
+    Optional<String> securedAs,
+    boolean takesAnyPort) {
   /**
    * Returns empty if the port is off.
    *
@@ -37,7 +45,26 @@ public record HttpPort(
                 address(setting, listener),
                 local.list(HostNames.SETTING),
                 proxies(local),
+                Optional.of(local.text(securedAsSetting(setting)).toUpperCase(Locale.ROOT))
+                    .filter(name -> !name.isEmpty()),
                 local.flag(anyPortSetting)));
+  }
+
+  private static String securedAsSetting(String listenerSetting) {
+    return listenerSetting.replaceFirst("listener$", "secured-as");
+  }
+
+  /**
+   * @throws StartFailure when the port is to be secured as a listener that the broker lacks
+   */
+  HttpPort checkedAgainst(BrokerConfig broker, String setting) {
+    List<String> listeners = broker.listeners().forClients().stream().map(Listener::name).toList();
+    if (broker.isBroker() && !securedAs.map(listeners::contains).orElse(true)) {
+      throw new StartFailure(
+          "%s: this broker has no client listener %s. Use one of %s."
+              .formatted(securedAsSetting(setting), securedAs.get(), listeners));
+    }
+    return this;
   }
 
   public HttpServer bind(HttpProfile profile) throws IOException {

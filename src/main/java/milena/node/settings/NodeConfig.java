@@ -76,7 +76,8 @@ public record NodeConfig(
   public static NodeConfig of(BrokerConfig broker, Settings settings) {
     List<Voter> voters = InitialVoters.of(broker);
     LocalConfig local = settings.local();
-    HttpSettings.of(local);
+    HttpSettings.of(local)
+        .ifPresent(http -> http.port().checkedAgainst(broker, HttpSettings.LISTENER));
     boolean servesRest = broker.isBroker() && !local.text(RestSettings.LISTENER).isEmpty();
     long schemaBytes = withUnit(settings, SCHEMA_MAX_BYTES, Config::getBytes);
     int remotePort = local.integer(REMOTE_PORT);

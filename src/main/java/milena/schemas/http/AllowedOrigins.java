@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import milena.http.HttpHandler;
 import milena.http.HttpReply;
 import milena.http.HttpRequest;
@@ -31,6 +32,11 @@ public record AllowedOrigins(String setting, List<String> origins, HttpHandler h
         request.method().equals("OPTIONS") ? preflight() : handler.respond(request);
     return response.thenApply(
         each -> each.with("Access-Control-Allow-Origin", origin).with("Vary", "Origin"));
+  }
+
+  @Override
+  public Stream<String> paths() {
+    return handler.paths();
   }
 
   private static CompletionStage<HttpReply> preflight() {

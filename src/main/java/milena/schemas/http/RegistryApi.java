@@ -16,6 +16,7 @@ import milena.broker.logging.RateLimitedLog;
 import milena.http.HttpHandler;
 import milena.http.HttpReply;
 import milena.http.HttpRequest;
+import milena.http.login.Rejection;
 import milena.schemas.core.Contexts;
 import milena.schemas.core.RegistryError;
 import milena.schemas.core.format.InvalidSchema;
@@ -58,7 +59,7 @@ public final class RegistryApi implements HttpHandler {
   private final Function<HttpRequest, CompletionStage<RegistryUser>> authenticate;
 
   /**
-   * @param authenticate returns a stage that fails with a {@link RegistryError} for an unknown user
+   * @param authenticate returns a stage that fails with a {@link Rejection} for a stranger
    */
   public RegistryApi(
       SchemaRegistry registry,
@@ -119,6 +120,11 @@ public final class RegistryApi implements HttpHandler {
   }
 
   @Override
+  public Stream<String> paths() {
+    return routes.stream().map(route -> "/" + String.join("/", route.pattern()));
+  }
+
+  @Override
   public CompletionStage<HttpReply> respond(HttpRequest request) {
     return authenticate
         .apply(request)
@@ -156,6 +162,8 @@ public final class RegistryApi implements HttpHandler {
     Throwable cause = Errors.maybeUnwrapException(failure);
     if (cause instanceof RegistryError error) {
       return RegistryResponses.error(error);
+    } else if (cause instanceof Rejection rejection) {
+      return RegistryResponses.error(rejection.status(), rejection.getMessage());
     } else if (cause instanceof InvalidSchema) {
       return RegistryResponses.error(RegistryError.INVALID_SCHEMA, cause.getMessage());
     } else if (cause instanceof RejectedExecutionException) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import milena.http.HttpReply;
+import milena.http.login.Rejection;
 import milena.schemas.core.RegistryError;
 
 /** Builds responses with the registry's media type. */
@@ -28,7 +29,7 @@ public final class RegistryResponses {
             .put("message", error.getMessage());
     HttpReply response = of(error.status(), body.toString());
     return error.status() == 401
-        ? response.with("WWW-Authenticate", "Basic realm=\"Milena\", charset=\"UTF-8\"")
+        ? response.with("WWW-Authenticate", Rejection.CHALLENGE)
         : response;
   }
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import milena.http.HttpRequest;
+import milena.http.Peer;
 import milena.http.console.ClusterAccess;
 import milena.http.console.HttpFailure;
 import milena.http.console.Query;
@@ -36,9 +37,7 @@ public final class SchemaActions {
             Map.of(),
             EmptyHttpHeaders.INSTANCE,
             body,
-            user.context().clientAddress(),
-            Optional.empty(),
-            Optional.empty());
+            Peer.at(user.context().clientAddress()));
     this.registry = registry;
     this.request = new RegistryRequest(http, Map.of("{subject}", subject), Optional.empty(), user);
   }

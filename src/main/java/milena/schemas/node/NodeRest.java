@@ -1,14 +1,13 @@
 package milena.schemas.node;
 
-import io.netty.channel.Channel;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import milena.common.StartFailure;
+import milena.http.HttpHandler;
 import milena.http.HttpProfile;
-import milena.http.HttpReply;
-import milena.http.HttpRequest;
 import milena.http.HttpServer;
+import milena.http.login.Gate;
 import milena.node.serving.BrokerNetwork;
 import milena.node.settings.RestSettings;
 import milena.schemas.core.RegistryError;
@@ -25,11 +24,20 @@ public final class NodeRest implements AutoCloseable {
   private static final int THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
   private static final int CONNECTIONS_MAX = 10_000;
 
+  /** Enough for an OAuth token with hundreds of groups. */
+  private static final int HEADER_BYTES_MAX = 32 << 10;
+
+  private static final HttpHandler RESTARTING =
+      request ->
+          CompletableFuture.completedFuture(
+              RegistryResponses.error(
+                  RegistryError.NO_LEADER, "The node is restarting. Retry shortly."));
+
   private final RestSettings settings;
   private final HttpServer server;
 
-  /** Null while the node starts. */
-  private volatile RegistryEndpoint endpoint;
+  /** A starting node closes connections, so that clients move on. It has no TLS keys to respond. */
+  private volatile boolean isUp;
 
   private volatile String url;
 
@@ -47,12 +55,12 @@ public final class NodeRest implements AutoCloseable {
                       "milena-rest",
                       THREADS,
                       CONNECTIONS_MAX,
+                      HEADER_BYTES_MAX,
                       RegistryResponses::error,
-                      this::prepare));
+                      () -> isUp));
     } catch (IOException e) {
       throw new StartFailure(RestSettings.LISTENER + ": " + e.getMessage(), e);
     }
-    server.serve("/", new AllowedOrigins(RestSettings.ORIGINS, settings.origins(), this::respond));
     int configured = settings.port().address().getPort();
     if (configured != 0 && configured != server.address().getPort()) {
       LOG.warn(
@@ -63,33 +71,27 @@ public final class NodeRest implements AutoCloseable {
     }
   }
 
-  /** A starting node closes connections, so that clients move on. It has no TLS keys to respond. */
-  private CompletionStage<?> prepare(Channel channel) {
-    RegistryEndpoint current = endpoint;
-    return CompletableFuture.runAsync(
-        current == null ? channel::close : () -> current.prepare(channel), channel.eventLoop());
-  }
-
-  private CompletionStage<HttpReply> respond(HttpRequest request) {
-    RegistryEndpoint current = endpoint;
-    return current == null
-        ? CompletableFuture.completedFuture(
-            RegistryResponses.error(
-                RegistryError.NO_LEADER, "The node is restarting. Retry shortly."))
-        : current.respond(request);
-  }
-
   /** A run serves clients. */
   public void up(BrokerNetwork network) {
-    RegistryEndpoint started = new RegistryEndpoint(network, settings.securedAs());
-    url = settings.port().url(started.usesTls() ? "https" : "http", server.address().getPort());
-    endpoint = started;
-    LOG.info("The schema registry is on {}, secured as listener {}.", url, started.listener());
+    Gate gate = network.gate("the schema registry", settings.port().securedAs());
+    server.serve(
+        "/",
+        new AllowedOrigins(
+            RestSettings.ORIGINS, settings.origins(), new RegistryEndpoint(network, gate)));
+    server.offerTls(gate::addTls);
+    url = settings.port().url(gate.scheme(), server.address().getPort());
+    isUp = true;
+    LOG.info("The schema registry is on {}. {}", url, gate.describe());
   }
 
   /** The run has ended. */
   public void down() {
-    endpoint = null;
+    isUp = false;
+    server.serve("/", RESTARTING);
+  }
+
+  public List<String> paths() {
+    return server.paths();
   }
 
   public String url() {

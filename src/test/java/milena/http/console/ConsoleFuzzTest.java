@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import milena.http.HttpRequest;
+import milena.http.Peer;
 import milena.schemas.http.SchemasPage;
 import milena.testing.Fuzzer;
 import milena.testing.SeedRule;
@@ -28,7 +28,7 @@ public class ConsoleFuzzTest extends JUnitSuite {
           true,
           cluster,
           user -> cluster,
-          ConsoleLogins.NONE,
+          FakeCluster.openGate(),
           Map.of(
               "topic/schemas",
               (access, self, query) -> SchemasPage.of(access, cluster.schemas(), query)));
@@ -92,9 +92,7 @@ public class ConsoleFuzzTest extends JUnitSuite {
             parameters,
             new DefaultHttpHeaders().add("Host", "localhost").add("Origin", "http://localhost"),
             body.getBytes(StandardCharsets.UTF_8),
-            InetAddress.getLoopbackAddress(),
-            Optional.empty(),
-            Optional.empty());
+            Peer.at(InetAddress.getLoopbackAddress()));
     int status = console.respond(request).toCompletableFuture().join().status();
     assertNotEquals(question, 500, status);
     assertNotEquals(question, 403, status);

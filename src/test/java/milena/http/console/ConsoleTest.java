@@ -32,6 +32,7 @@ import milena.common.config.LogConfig;
 import milena.http.HostNames;
 import milena.http.HttpProfile;
 import milena.http.HttpServer;
+import milena.http.Peer;
 import milena.http.Proxies;
 import org.junit.After;
 import org.junit.Before;
@@ -59,7 +60,7 @@ public class ConsoleTest extends JUnitSuite {
 
   private void serve(boolean mayWrite) {
     server.serve(
-        "/", new Console(1, mayWrite, cluster, user -> cluster, ConsoleLogins.NONE, Map.of()));
+        "/", new Console(1, mayWrite, cluster, user -> cluster, FakeCluster.openGate(), Map.of()));
   }
 
   @After
@@ -180,10 +181,10 @@ public class ConsoleTest extends JUnitSuite {
     return client.send(request.build(), BodyHandlers.discarding()).statusCode();
   }
 
-  /** On a port that isn't loopback, the server passes every name on. */
   @Test
   public void withoutALoginForeignNamesAreRejected() {
-    Console console = new Console(1, true, cluster, user -> cluster, ConsoleLogins.NONE, Map.of());
+    Console console =
+        new Console(1, true, cluster, user -> cluster, FakeCluster.openGate(), Map.of());
     for (String path : List.of("/", "/api/topics", "/api/live/topics")) {
       assertEquals(path, 421, status(console, path, "foreign.example"));
       assertEquals(path, 200, status(console, path, "broker-2.example"));
@@ -199,9 +200,12 @@ public class ConsoleTest extends JUnitSuite {
             Map.of(),
             EmptyHttpHeaders.INSTANCE,
             new byte[0],
-            InetAddress.getLoopbackAddress(),
-            Optional.of(host),
-            Optional.empty());
+            new Peer(
+                InetAddress.getLoopbackAddress(),
+                false,
+                false,
+                Optional.of(host),
+                Optional.empty()));
     return console.respond(request).toCompletableFuture().join().status();
   }
 

@@ -1,5 +1,6 @@
 package milena.http.console;
 
+import io.netty.channel.Channel;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -18,8 +19,13 @@ import java.util.stream.IntStream;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.TopicIdPartition;
+import milena.common.config.BrokerConfig;
 import milena.common.config.LogConfig;
+import milena.http.login.BrokerListeners;
+import milena.http.login.Gate;
 import milena.kafka.api.RequestContext;
+import milena.kafka.authentication.SecureListener;
+import milena.kafka.server.limits.FailingClients;
 import milena.metadata.BrokerEvent;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
@@ -29,6 +35,7 @@ import milena.record.BatchBuilder;
 import milena.schemas.http.UserSchemas;
 import milena.streams.link.ReadRequest;
 import milena.streams.link.ReadResponse;
+import milena.testing.CombinedNode;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.compress.Compression;
@@ -221,5 +228,39 @@ final class FakeCluster implements ClusterAccess {
   @Override
   public Optional<Authorizer> authorizer() {
     return Optional.empty();
+  }
+
+  /** The gate of a broker whose only listener is PLAINTEXT. */
+  static Gate openGate() {
+    BrokerConfig config = CombinedNode.config();
+    return new Gate(
+        "the console",
+        Optional.empty(),
+        new BrokerListeners() {
+          @Override
+          public BrokerConfig config() {
+            return config;
+          }
+
+          @Override
+          public SecureListener security(String listener) {
+            return null;
+          }
+
+          @Override
+          public void encrypt(Channel channel, SecureListener listener) {
+            throw new AssertionError("There is no TLS.");
+          }
+
+          @Override
+          public boolean isAdvertised(String host) {
+            return host.startsWith("broker-");
+          }
+
+          @Override
+          public FailingClients failures() {
+            return new FailingClients(System::nanoTime);
+          }
+        });
   }
 }

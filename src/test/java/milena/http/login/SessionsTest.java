@@ -4,51 +4,83 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertNull;
 
 import java.net.InetAddress;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import milena.access.Requester;
-import milena.http.login.PasswordLogin.Login;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** How long a login lasts. */
 public class SessionsTest extends JUnitSuite {
-  private long nanos;
-  private final Map<String, String> keys = new HashMap<>(Map.of("ann", "one", "bob", "two"));
-  private final Sessions sessions =
-      new Sessions(1_000, () -> nanos, name -> Optional.ofNullable(keys.get(name)));
+  private volatile long nanos;
+  private final Map<String, String> keys =
+      new ConcurrentHashMap<>(Map.of("ann", "one", "bob", "two"));
+  private final Sessions sessions = new Sessions(1_000, () -> nanos, new LoginQueue());
   private final Requester user = Requester.anonymous(InetAddress.getLoopbackAddress());
-  private final Login login = new Login(user, 0);
+  private final Login login = new Login(user, 0, false);
+
+  /** Uses the user's name as the session's key. */
+  private Requester begin(String name, Supplier<Login> check) {
+    return sessions.begin(name, () -> Optional.ofNullable(keys.get(name)), check).join();
+  }
+
+  private Requester find(String name) {
+    return sessions.find(name).join();
+  }
 
   @Test
   public void aSessionEndsByItselfOrByItsUser() {
-    String token = sessions.begin("ann", () -> login);
-    assertEquals(user, sessions.find(token));
-    assertNull(sessions.find("another"));
-    sessions.end(token);
-    assertNull(sessions.find(token));
-    String second = sessions.begin("ann", () -> login);
+    assertEquals(user, begin("ann", () -> login));
+    assertEquals(user, find("ann"));
+    assertNull(find("another"));
+    sessions.end("ann");
+    assertNull(find("ann"));
+    begin("ann", () -> login);
     nanos += TimeUnit.HOURS.toNanos(13);
-    assertNull(sessions.find(second));
+    assertNull(find("ann"));
     long limitMs = 60_000;
-    String third = sessions.begin("ann", () -> new Login(user, limitMs));
+    begin("ann", () -> new Login(user, limitMs, false));
     nanos += TimeUnit.MILLISECONDS.toNanos(limitMs);
-    assertEquals(user, sessions.find(third));
+    assertEquals(user, find("ann"));
     nanos++;
-    assertNull(sessions.find(third));
+    assertNull(find("ann"));
   }
 
   @Test
   public void aSessionEndsWithItsUserAndWithItsPassword() {
-    String ann = sessions.begin("ann", () -> login);
-    String bob = sessions.begin("bob", () -> login);
+    begin("ann", () -> login);
+    begin("bob", () -> login);
     keys.put("ann", "another");
-    assertNull(sessions.find(ann));
-    assertEquals(user, sessions.find(bob));
+    assertNull(find("ann"));
+    assertEquals(user, find("bob"));
     keys.remove("bob");
-    assertNull(sessions.find(bob));
-    assertNull("a wrong password", sessions.begin("ann", () -> null));
+    assertNull(find("bob"));
+    assertNull("a wrong password", begin("ann", () -> null));
+  }
+
+  @Test
+  public void aPasswordThatAPluginRevokesEndsItsSessionWithinSeconds() {
+    Set<String> valid = new CopyOnWriteArraySet<>(Set.of("ann", "bob"));
+    AtomicInteger checks = new AtomicInteger();
+    for (String name : valid) {
+      begin(
+          name,
+          () -> {
+            checks.incrementAndGet();
+            return valid.contains(name) ? new Login(user, 0, true) : null;
+          });
+    }
+    valid.remove("ann");
+    nanos += Sessions.RECHECK_NANOS + 1;
+    assertNull(find("ann"));
+    assertEquals(user, find("bob"));
+    assertEquals(user, find("bob"));
+    assertEquals("one check at the start, and one after the interval", 4, checks.get());
   }
 }

@@ -15,6 +15,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import milena.http.HostNames;
 import milena.http.HttpProfile;
 import milena.http.HttpServer;
@@ -45,7 +47,10 @@ public class MetricsPageTest extends JUnitSuite {
             new HostNames(List.of()),
             new Proxies(List.of()),
             HttpProfile.MONITORING)) {
-      server.serve("/metrics", new MetricsPage(metrics));
+      server.serve(
+          "/metrics",
+          new MetricsPage(
+              metrics, Optional.of(request -> CompletableFuture.completedFuture(null))));
       for (int i = 0; i < 4; i++) {
         Socket socket = new Socket(server.address().getAddress(), server.address().getPort());
         slow.add(socket);

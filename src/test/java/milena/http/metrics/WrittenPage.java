@@ -11,7 +11,7 @@ import milena.metrics.Metrics;
 public record WrittenPage(List<String> pieces) {
   /** All that the source has, also of single partitions. */
   public static WrittenPage of(Metrics.Source source, long nowMs) {
-    CollectedMetrics collected = new CollectedMetrics(nowMs, topic -> true);
+    CollectedMetrics collected = new CollectedMetrics(nowMs, topic -> true, false);
     source.read(collected);
     PageWriter writer = new PageWriter(collected);
     List<String> pieces = new ArrayList<>();

@@ -9,6 +9,7 @@ import milena.it.fixture.Await;
 import milena.kafka.api.changes.ChangeLog;
 import milena.testing.LogLines;
 import milena.testing.Slow;
+import milena.testing.TestCertificate;
 import milena.testing.TokenServer;
 import milena.testkit.DisposableBroker;
 import org.apache.kafka.clients.admin.Admin;
@@ -20,12 +21,9 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.AfterClass;
 import org.junit.BeforeClass;
 import org.junit.Test;
@@ -186,14 +184,10 @@ public class RegistrySecurityIT extends JUnitSuite {
   }
 
   private static RegistryCalls connect(Map<String, Object> properties) {
-    try (DefaultSslEngineFactory tls = new DefaultSslEngineFactory()) {
-      tls.configure(
-          new AbstractConfig(new ConfigDef().withClientSslSupport(), properties, false).values());
-      return new RegistryCalls(
-          HttpClient.newBuilder().sslContext(tls.sslContext()).build(),
-          (String) properties.get("schema.registry.url"),
-          Map.of());
-    }
+    return new RegistryCalls(
+        HttpClient.newBuilder().sslContext(TestCertificate.context(properties)).build(),
+        (String) properties.get("schema.registry.url"),
+        Map.of());
   }
 
   private static AclBinding allow(String user, AclOperation operation, String topic) {

@@ -43,6 +43,7 @@ import milena.streams.Subscriptions;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Producer;
 import milena.testing.Slow;
+import milena.testing.TestCertificate;
 import milena.testing.TestKerberos;
 import milena.testing.TestKeys;
 import milena.testing.TokenServer;
@@ -79,7 +80,7 @@ public class SecureListenersIT extends JUnitSuite {
   private static final String ANN = " required username=\"ann\" password=\"apple\"";
   private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
   private static final String USERS = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
+  private static HttpClient browser;
   private static final List<Login> LOGINS = new ArrayList<>(List.of(new Login("SSL", "")));
 
   private static TestKeys keys;
@@ -170,6 +171,10 @@ public class SecureListenersIT extends JUnitSuite {
     store("truststore", trusted).forEach(builder::config);
     store("keystore", TestKeys.asJks(own.file())).forEach(builder::config);
     node = builder.start();
+    browser =
+        HttpClient.newBuilder()
+            .sslContext(TestCertificate.context(store("truststore", trusted)))
+            .build();
   }
 
   @AfterClass
@@ -332,8 +337,9 @@ public class SecureListenersIT extends JUnitSuite {
 
   /** Gives bob's cookie for the console if the password is right. */
   private static Optional<String> logIn(String password) throws Exception {
-    String origin = "http://127.0.0.1:" + node.httpAddress().orElseThrow().getPort();
-    return HTTP.send(
+    String origin = "https://localhost:" + node.httpAddress().orElseThrow().getPort();
+    return browser
+        .send(
             HttpRequest.newBuilder(URI.create(origin + "/api/login"))
                 .header("Origin", origin)
                 .POST(
@@ -346,8 +352,9 @@ public class SecureListenersIT extends JUnitSuite {
   }
 
   private static boolean isLoggedIn(String cookie) throws Exception {
-    String origin = "http://127.0.0.1:" + node.httpAddress().orElseThrow().getPort();
-    return HTTP.send(
+    String origin = "https://localhost:" + node.httpAddress().orElseThrow().getPort();
+    return browser
+        .send(
             HttpRequest.newBuilder(URI.create(origin + "/api/session"))
                 .header("Cookie", cookie.split(";")[0])
                 .build(),
