@@ -133,9 +133,6 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
 
   /** A flag is a hidden config with one entry, which is set once and never cleared. */
   public enum Flag {
-    /** The cluster has required SASL between nodes since it was created. */
-    NODE_AUTHENTICATION("node-login", "required", FormatVersion.OLDEST),
-
     /**
      * The cluster relies on the feature levels of Kafka 4.4. Earlier releases would ignore address
      * ranges in ACLs, and fail on the share state of dead-letter records.

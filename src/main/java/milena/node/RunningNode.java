@@ -1,5 +1,7 @@
 package milena.node;
 
+import milena.common.StartFailure;
+import milena.common.config.NodePortProtection;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
@@ -175,6 +177,7 @@ final class RunningNode implements NodeGuardian.EndListener {
   private void open() throws Exception {
     long began = System.nanoTime();
     BrokerConfig settings = config.broker();
+    NodePortProtection.problem(settings).ifPresent(RunningNode::failStart);
     boolean hasHttp = HttpSettings.of(config.local()).isPresent();
     if (hasHttp || config.rest().isPresent()) {
       Libraries.warnOfOldJackson();
@@ -201,6 +204,9 @@ final class RunningNode implements NodeGuardian.EndListener {
             any ->
                 StartupThread.run("codecs", () -> NativeLibraries.loadCodecs(config.problems())));
     joinCluster(opened, peers, openLog);
+    NodePortProtection.problem(settings, core.settings().broker())
+        .map("Dynamic settings have changed this broker's listeners. "::concat)
+        .ifPresent(RunningNode::failStart);
     nodes.followSettings(core);
     if (network.isPresent()) {
       codecs.orElseThrow().get();
@@ -226,6 +232,10 @@ final class RunningNode implements NodeGuardian.EndListener {
         disks);
   }
 
+  private static void failStart(String why) {
+    throw new StartFailure(why);
+  }
+
   /** Starts the metadata log and the actors, and waits until the cluster accepts this node. */
   private void joinCluster(
       NodeGuardian.Features opened, QuorumPeers peers, CompletableFuture<MetadataLog> openLog)
@@ -247,7 +257,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     Optional<BrokerActors.Endpoints> endpoints =
         network.isPresent() ? Optional.of(network.get().endpoints()) : Optional.empty();
     MetadataLog log = metadataLog.get();
-    List<MetadataEvent> founding = BootstrapEvents.events(config, log.image(), nodes.founding());
+    List<MetadataEvent> founding = BootstrapEvents.events(config, log.image());
     system.tell(new NodeGuardian.Begin(log, founding, endpoints));
     NodeGuardian.Up parts =
         new StartupWait(

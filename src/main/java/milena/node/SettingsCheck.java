@@ -1,5 +1,6 @@
 package milena.node;
 
+import milena.common.config.NodePortProtection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -61,6 +62,7 @@ final class SettingsCheck {
       TierPlugins.find(parsed.config());
       NodeSystem.check(config.actors(), config.remoting());
       SettingsCheck check = new SettingsCheck(config);
+      NodePortProtection.problem(config.broker()).ifPresent(check.problems::add);
       check.controller();
       if (config.broker().isBroker()) {
         check.broker();

@@ -50,7 +50,6 @@ public class HiddenConfigTest extends JUnitSuite {
 
   @Test
   public void flagsKeepTheirEntriesAndVersions() {
-    assertFlag("node-login", "required", 2, Flag.NODE_AUTHENTICATION);
     assertFlag("levels-4.4", "final", 6, Flag.FINAL_LEVELS);
     assertFlag("encryption", "used", 7, Flag.ENCRYPTION);
   }

@@ -148,6 +148,12 @@ public record ListenerSecurity(
     return usesTls() && "required".equals(values.get(BrokerSettings.CLIENT_AUTH));
   }
 
+  /** How nodes can do without SASL on this listener; empty without TLS. */
+  public Optional<String> certificatesAdvice() {
+    return Optional.of("for certificates alone, write %s:SSL in listener.security.protocol.map".formatted(listener))
+        .filter(any -> usesTls());
+  }
+
   /** The SASL mechanisms that clients may use. */
   public List<String> mechanisms() {
     return list("sasl.enabled.mechanisms");

@@ -71,10 +71,7 @@ final class ListenersParser {
       problems.add(
           "listener.security.protocol.map: must have controller listener " + controllers.get(0));
     }
-    // Earlier releases took SASL_SSL for SSL, and files written for them may have no login.
-    boolean lacksLogin =
-        protocol == SecurityProtocol.SASL_SSL && !layers.isSet(ListenerSecurity.TO_CONTROLLERS);
-    return lacksLogin ? SecurityProtocol.SSL : protocol;
+    return protocol;
   }
 
   private boolean isAllPlain(Map<String, SecurityProtocol> protocols) {

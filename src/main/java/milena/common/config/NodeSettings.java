@@ -54,6 +54,10 @@ final class NodeSettings {
             .filled()
             .required()
             .doc("The controllers' listeners; brokers connect to the first."),
+        flag(NodePortProtection.FIREWALLED, false)
+            .internal()
+            .doc(
+                "Set this only if nothing but the cluster's nodes can reach the controller listener and milena.remote.port. The node then starts even if these ports lack the TLS or authentication of its client listeners."),
         list("early.start.listeners")
             .unset()
             .idle("listeners open when the node can serve them")

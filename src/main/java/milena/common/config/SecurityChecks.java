@@ -33,7 +33,9 @@ final class SecurityChecks {
       List<String> warnings) {
     for (ListenerSecurity each : security.values()) {
       if (listeners.controllers().indexOf(each.listener()) == 0) {
-        checkNodes(layers, each, problems, warnings);
+        if (each.usesSasl()) {
+          checkNodes(layers, each, problems);
+        }
         continue;
       }
       if (each.usesSasl()) {
@@ -66,11 +68,7 @@ final class SecurityChecks {
     }
   }
 
-  private static void checkNodes(
-      ConfigLayers layers,
-      ListenerSecurity listener,
-      List<String> problems,
-      List<String> warnings) {
+  private static void checkNodes(ConfigLayers layers, ListenerSecurity listener, List<String> problems) {
     String setting = ListenerSecurity.TO_CONTROLLERS;
     String mechanism = layers.text(setting);
     String usePlain =
@@ -79,13 +77,7 @@ final class SecurityChecks {
                 setting,
                 BrokerSettings.ofListener(listener.listener(), ENABLED),
                 BrokerSettings.ofListener(listener.listener(), "plain.sasl.jaas.config"));
-    if (!listener.usesSasl()) {
-      if (isGivenAsSasl(layers, listener.listener())) {
-        warnings.add(
-            "Controller listener %s requires no SASL authentication, only certificates, since %s is not set."
-                .formatted(listener.listener(), setting));
-      }
-    } else if (mechanism.startsWith("SCRAM-")) {
+    if (mechanism.startsWith("SCRAM-")) {
       problems.add(
           ("%s: nodes can't authenticate to each other with %s, since its users are in the"
                   + " metadata, which a node gets only after it has authenticated; %s")
@@ -93,16 +85,11 @@ final class SecurityChecks {
     } else if (!MECHANISMS.contains(mechanism) || !listener.mechanisms().contains(mechanism)) {
       problems.add(
           "%s: %s is not among the mechanisms that listener %s can offer; %s"
-              .formatted(setting, mechanism, listener.listener(), usePlain));
+              .formatted(setting, mechanism, listener.listener(), usePlain)
+              + listener.certificatesAdvice().map("; or "::concat).orElse(""));
     } else {
       checkMechanisms(listener, problems);
     }
-  }
-
-  private static boolean isGivenAsSasl(ConfigLayers layers, String listener) {
-    String map =
-        layers.text("listener.security.protocol.map").replace(" ", "").toUpperCase(Locale.ROOT);
-    return List.of(map.split(",")).contains(listener + ":SASL_SSL");
   }
 
   private static void checkMechanisms(ListenerSecurity listener, List<String> problems) {

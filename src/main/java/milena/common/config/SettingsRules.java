@@ -134,6 +134,10 @@ public record SettingsRules(BrokerConfig node, Collection<String> taskAssignors)
     if (!ignored.isEmpty()) {
       return Outcome.of(Errors.INVALID_REQUEST, ignored.get(0).why());
     }
+    Optional<String> weakPort = NodePortProtection.problem(node, next.config());
+    if (weakPort.isPresent() && !weakPort.equals(NodePortProtection.problem(node, now.config()))) {
+      return Outcome.of(Errors.INVALID_REQUEST, weakPort.get());
+    }
     return changed.entrySet().stream()
         .map(
             each -> DynamicRules.checkChange(each.getKey(), each.getValue(), now.config().layers()))

@@ -61,9 +61,6 @@ public record NodeDialer(
      * @param session the TLS session, or null
      */
     Optional<String> rejection(SSLSession session);
-
-    /** A node has turned out not to support authentication, like nodes of earlier releases. */
-    void metEarlierRelease();
   }
 
   /**
@@ -77,11 +74,7 @@ public record NodeDialer(
             channel ->
                 greet(channel, address)
                     .thenApply(name -> checked(channel, name, check))
-                    .exceptionallyCompose(
-                        failure ->
-                            knowsNoGreeting(channel, failure.getCause())
-                                ? openWithoutGreeting(address)
-                                : CompletableFuture.failedFuture(failure)));
+);
   }
 
   private static Channel checked(Channel channel, String name, Consumer<String> check) {
@@ -92,24 +85,6 @@ public record NodeDialer(
       channel.close();
       throw e;
     }
-  }
-
-  /** Nodes of earlier releases, and programs that are members, close the connection instead. */
-  private boolean knowsNoGreeting(Channel channel, Throwable cause) {
-    SSLSession session = channel.attr(SESSION).get();
-    boolean isClosed = cause instanceof IOException && !(cause instanceof SSLException);
-    return isClosed && session != null && trust.rejection(session).isEmpty();
-  }
-
-  private CompletionStage<Channel> openWithoutGreeting(Address address) {
-    return open(address)
-        .thenApply(this::requireNode)
-        .whenComplete(
-            (channel, failure) -> {
-              if (failure == null) {
-                trust.metEarlierRelease();
-              }
-            });
   }
 
   /** Asks who listens at an address; the response is {@code id@host:port}. */

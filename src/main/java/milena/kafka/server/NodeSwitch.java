@@ -20,8 +20,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Distinguishes a node from a Kafka client by the next four bytes, then removes itself from the
- * pipeline. A connection passes up to three switches: at its first bytes, before SASL over TLS, and
- * after authentication. Each switch calls {@link NodeConnections#rejection} before it admits a
+ * pipeline. A connection passes up to two switches: at its first bytes, and after TLS and
+ * authentication. Each switch calls {@link NodeConnections#rejection} before it admits a
  * node.
  *
  * <p>Runs on the connection's event loop.
@@ -73,16 +73,9 @@ final class NodeSwitch extends ByteToMessageDecoder {
                   }
                   ChannelPipeline pipeline = channel.pipeline();
                   LoginHandler.on(channel, listenerName, security, server);
-                  String login = pipeline.context(LoginHandler.class).name();
                   pipeline.addLast(
                       new NodeSwitch(server, nodes, ChannelHandlerContext::fireChannelActive));
                   first.fireChannelActive();
-                  if (security.usesSasl()
-                      && security.tls() != null
-                      && pipeline.get(login) != null) {
-                    pipeline.addBefore(
-                        login, null, new NodeSwitch(server, nodes, beforeLogin -> {}));
-                  }
                 }));
   }
 

@@ -127,9 +127,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
 
   @Override
   public void rejected(InetAddress peer, String why) {
-    if (!why.equals(NodeSecurity.UNDECIDED)) { // that is usual during an upgrade
-      server.thenAccept(bound -> rejected.keptOut(peer, why, loop(bound)));
-    }
+    server.thenAccept(bound -> rejected.keptOut(peer, why, loop(bound)));
   }
 
   @Override

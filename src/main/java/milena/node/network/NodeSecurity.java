@@ -33,13 +33,6 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * principals are nodes. This class is thread-safe.
  */
 public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
-  /**
-   * The error for an unauthenticated peer, while this node can't know whether its cluster allows
-   * one.
-   */
-  static final String UNDECIDED =
-      "a node must log in at this port until this node has its metadata";
-
   private final ListenerSecurity settings;
   private final Set<String> superUsers;
   private final boolean hasAuthorizer;
@@ -51,12 +44,6 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   private final NodeCertificates certificates;
 
   private final CompletableFuture<MetadataLog> log;
-
-  /**
-   * Until the metadata is known, only this shows that the cluster was created without SASL between
-   * nodes.
-   */
-  private volatile boolean hasMetEarlierRelease;
 
   /**
    * @param voters those that the node knows at its start
@@ -173,8 +160,8 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   private static String advice(ListenerSecurity settings) {
     String mechanism = settings.text(ListenerSecurity.TO_CONTROLLERS).orElse("");
     return settings.usesSasl() && !mechanism.equals("PLAIN")
-        ? ". Nodes authenticate with %s; for a password, write %s=PLAIN."
-            .formatted(mechanism, ListenerSecurity.TO_CONTROLLERS)
+        ? ". Nodes authenticate with %s; for a password, write %s=PLAIN%s."
+            .formatted(mechanism, ListenerSecurity.TO_CONTROLLERS, settings.certificatesAdvice().map("; "::concat).orElse(""))
         : "";
   }
 
@@ -220,13 +207,6 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
     return isSecure() ? listener.client() : null;
   }
 
-  /** Returns the events that record whether a new cluster's nodes authenticate. */
-  public List<MetadataEvent> founding() {
-    return settings.usesSasl() && settings.usesTls()
-        ? List.of(Flag.NODE_AUTHENTICATION.event())
-        : List.of();
-  }
-
   /** As {@link milena.kafka.server.NodeConnections#rejection}. */
   Optional<String> rejection(KafkaPrincipal user, SSLSession session) {
     if (user != null) {
@@ -238,12 +218,7 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
           ? Optional.empty()
           : Optional.of("%s is no node's account: super.users doesn't name it".formatted(user));
     }
-    boolean isUndecided =
-        settings.usesSasl()
-            && session != null
-            && !hasMetEarlierRelease
-            && image().clusterId().isEmpty();
-    return isUndecided ? Optional.of(UNDECIDED) : rejection(session);
+    return rejection(session);
   }
 
   @Override
@@ -251,19 +226,10 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
     if (!isSecure()) {
       return Optional.empty();
     }
-    if (session == null || settings.usesSasl() && isLoginRequired()) {
+    if (session == null || settings.usesSasl()) {
       return Optional.of("a node must use " + settings.protocol() + " at this port");
     }
     return certificates.rejection(session, listener.tls().own());
-  }
-
-  @Override
-  public void metEarlierRelease() {
-    hasMetEarlierRelease = true;
-  }
-
-  private boolean isLoginRequired() {
-    return !isLogOpen() || Flag.NODE_AUTHENTICATION.isSet(image());
   }
 
   @Override

@@ -278,9 +278,6 @@ final class RecoveryPlan {
     if (image.clusterId().isEmpty()) {
       events.add(new ClusterEvent.ClusterNamed(clusterId));
       events.add(FeatureLevels.withGroupProtocols());
-      if (config.broker().listeners().controllerProtocol() == SecurityProtocol.SASL_SSL) {
-        events.add(HiddenConfig.Flag.NODE_AUTHENTICATION.event());
-      }
     }
     return events;
   }

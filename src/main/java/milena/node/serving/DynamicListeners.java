@@ -1,5 +1,9 @@
 package milena.node.serving;
 
+import java.util.Optional;
+import milena.common.Problems;
+import milena.common.Problem;
+import milena.common.config.NodePortProtection;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +27,7 @@ import org.slf4j.LoggerFactory;
 record DynamicListeners(
     KafkaServer server, BrokerParts parts, CompletableFuture<ImageSource> images) {
   private static final Logger LOG = LoggerFactory.getLogger("milena.node");
+  private static final String WEAK_PORT = "weak node port";
 
   /** Applies the settings to the server from now on. */
   void follow() {
@@ -46,8 +51,9 @@ record DynamicListeners(
     if (open.isEmpty()) {
       return; // the node is stopping
     }
+    boolean mayOpen = isNodePortProtected(config);
     for (Listener listener : config.listeners().forClients()) {
-      if (!open.contains(listener.name())) {
+      if (mayOpen && !open.contains(listener.name())) {
         open(config, listener);
       }
     }
@@ -66,6 +72,21 @@ record DynamicListeners(
     for (ListenerSecurity each : config.security().values()) {
       server.secure(each);
     }
+  }
+
+  /** A controller stores a change without knowing this broker's file, so it may be unsafe here. */
+  private boolean isNodePortProtected(BrokerConfig config) {
+    Optional<String> why = NodePortProtection.problem(parts.core().config(), config);
+    Problems problems = parts.core().problems();
+    if (why.isEmpty()) {
+      problems.end(WEAK_PORT, null);
+      return true;
+    }
+    String text =
+        "Broker %d opens no new listener, and would not start again, until a dynamic change of its listeners is undone. %s"
+            .formatted(config.nodeId(), why.get());
+    problems.report(WEAK_PORT, new Problem(Problem.Kind.OTHER, config.nodeId(), text));
+    return false;
   }
 
   private void open(BrokerConfig config, Listener listener) {

@@ -60,11 +60,6 @@ public final class NodeNetwork implements AutoCloseable {
     return port;
   }
 
-  /** Returns the events that record whether a new cluster's nodes authenticate. */
-  public List<MetadataEvent> founding() {
-    return security.founding();
-  }
-
   /** Applies dynamic security settings to the port from now on. */
   public void followSettings(NodeCore core) {
     if (port.isPresent()) {

@@ -24,10 +24,9 @@ public final class BootstrapEvents {
    * The events that this node stores first if it founds the cluster; none if it can't.
    *
    * @param stored the metadata that the node has at its start
-   * @param ofLogins what a new cluster stores about authentication between its nodes
    */
   public static List<MetadataEvent> events(
-      NodeConfig config, ClusterImage stored, List<MetadataEvent> ofLogins) {
+      NodeConfig config, ClusterImage stored) {
     if (!config.broker().isController()) {
       return List.of();
     }
@@ -37,7 +36,7 @@ public final class BootstrapEvents {
       }
       return List.of();
     }
-    List<MetadataEvent> events = new ArrayList<>(ofLogins);
+    List<MetadataEvent> events = new ArrayList<>();
     Optional<FormattedDirectory> formatted =
         FormattedDirectory.read(config.broker().directories().metadata());
     formatted.map(FormattedDirectory::founding).ifPresent(events::addAll);

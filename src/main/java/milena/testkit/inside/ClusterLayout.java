@@ -1,5 +1,6 @@
 package milena.testkit.inside;
 
+import milena.common.config.NodePortProtection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -123,6 +124,8 @@ final class ClusterLayout {
     if (place.role() == Role.BROKER) {
       settings.put("milena.remote.port", "0");
     }
+    // A test secures only the client listeners, and the nodes' ports are on loopback by default.
+    settings.put(NodePortProtection.FIREWALLED, "true");
     String replicas = Integer.toString(replicas());
     settings.put("default.replication.factor", replicas);
     settings.put("offsets.topic.replication.factor", replicas);

@@ -118,8 +118,7 @@ public class NodeSecurityTest extends JUnitSuite {
   }
 
   @Test
-  public void beforeTheMetadataACertificateReplacesTheLoginOnlyBesideAnEarlierRelease()
-      throws Exception {
+  public void aCertificateNeverReplacesSasl() throws Exception {
     Map<String, String> settings = settings(voter);
     settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL");
     settings.put("sasl.mechanism.controller.protocol", "PLAIN");
@@ -127,14 +126,21 @@ public class NodeSecurityTest extends JUnitSuite {
         "listener.name.controller.plain.sasl.jaas.config",
         "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"node\" password=\"secret\";");
     BrokerConfig config = BrokerConfig.parse(settings).config();
-    CompletableFuture<MetadataLog> empty =
-        CompletableFuture.completedFuture(new FollowedMetadataLog(failure -> {}));
-    try (NodeSecurity nodes = new NodeSecurity(config, config.quorum().voters(), empty)) {
-      assertTrue(nodes.rejection(null, session(voter)).isPresent());
-      assertEquals("it may dial such a node", Optional.empty(), nodes.rejection(session(voter)));
-      nodes.metEarlierRelease();
-      assertEquals(Optional.empty(), nodes.rejection(null, session(voter)));
+    try (NodeSecurity nodes = security(config)) {
+      assertEquals(
+          Optional.of("a node must use SASL_SSL at this port"),
+          nodes.rejection(null, session(voter)));
     }
+  }
+
+  @Test
+  public void saslIsRequiredWithTheDefaultMechanism() throws Exception {
+    Map<String, String> settings = settings(voter);
+    settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SASL_SSL");
+    BrokerConfig config = BrokerConfig.parse(settings).config();
+    String error = Assert.assertThrows(StartFailure.class, () -> security(config)).getMessage();
+    assertTrue(error, error.contains("Nodes authenticate with GSSAPI"));
+    assertTrue(error, error.contains("write CONTROLLER:SSL in listener.security.protocol.map"));
   }
 
   @Test
