@@ -15,7 +15,7 @@ import java.util.zip.ZipFile;
  */
 public final class StreamsClasses {
   /** The links to a node's actors would bring the broker. */
-  private static final String ROOTS = "milena/streams/(?!link/|MilenaClient).*\\.class";
+  private static final String ROOTS = "milena/streams/(?!link/).*\\.class";
 
   /** A class file has the names that it refers to as plain text. */
   private static final Pattern REFERENCE = Pattern.compile("milena/[\\w/$]+");

@@ -110,8 +110,7 @@ public final class MilenaNode implements NodeHandle {
   }
 
   /**
-   * The address for a {@code MilenaClient}: {@code host:port} of this node. A port of 0 in the
-   * settings is resolved here.
+   * The {@code host:port} at which other nodes reach this node. A port of 0 in the settings is resolved here.
    */
   @Override
   public String memberAddress() {

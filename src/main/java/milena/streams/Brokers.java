@@ -14,8 +14,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Gives streams access to the brokers of a cluster. {@link #connect} reaches Milena or Apache Kafka
- * as an ordinary client. {@code MilenaNode.brokers()} returns those of a node in this JVM, {@link
- * MilenaClient} those of a cluster that this application joins. It is thread-safe; any number of
+ * as an ordinary client. {@code MilenaNode.brokers()} returns those of a node in this JVM. It is thread-safe; any number of
  * streams may share it.
  */
 public final class Brokers implements AutoCloseable {
@@ -123,7 +122,7 @@ public final class Brokers implements AutoCloseable {
 
   /**
    * Closes the connections of {@link #connect}. Streams that still use them fail, and their sources
-   * first leave their groups. Has no effect on the brokers of a node or a {@link MilenaClient}.
+   * first leave their groups. Has no effect on the brokers of a node.
    */
   @Override
   public void close() {

@@ -85,7 +85,7 @@ public final class MilenaCluster implements AutoCloseable {
     return nodes.brokers();
   }
 
-  /** The addresses of all controllers, running or not, for {@code MilenaClient}. */
+  /** The addresses of all controllers, running or not, as in {@code bootstrap.controllers}. */
   public String memberAddresses() {
     return nodes.memberAddresses();
   }

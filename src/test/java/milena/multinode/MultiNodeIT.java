@@ -8,7 +8,7 @@ import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Three nodes and a client member, in a JVM each; what they said is in target/multi-node. */
+/** Three nodes and a client, in a JVM each; what they said is in target/multi-node. */
 @Category(Slow.class)
 public class MultiNodeIT extends JUnitSuite {
   @Rule public final TemporaryFolder folder = new TemporaryFolder();

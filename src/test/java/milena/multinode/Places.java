@@ -37,11 +37,6 @@ final class Places {
     return ids.stream().map(this::bootstrap).collect(Collectors.joining(","));
   }
 
-  /** Where members of the actor cluster join. */
-  String members() {
-    return NODES.stream().map(this::controller).collect(Collectors.joining(","));
-  }
-
   /** Starts a node, on the data that it left. */
   MilenaNode start(int id) {
     MilenaNode.Builder builder =

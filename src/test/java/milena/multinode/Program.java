@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerSettings;
-import milena.streams.MilenaClient;
+import milena.streams.Brokers;
 import milena.streams.ProducerMessage;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerSettings;
@@ -39,10 +39,9 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The client's JVM joins the actor cluster with the role {@code client}. One stream writes numbers
+ * The client's JVM connects to the Kafka port. One stream writes numbers
  * to a partition, a second reads them, and a third reads them in a group.
  */
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 final class Program implements AutoCloseable {
   static final TopicPartition PARTITION = new TopicPartition("kept", 0);
 
@@ -61,7 +60,7 @@ final class Program implements AutoCloseable {
           "program",
           ConfigFactory.parseString("akka.actor.provider = local, akka.loglevel = WARNING")
               .withFallback(ConfigFactory.load()));
-  private final MilenaClient client;
+  private final Brokers client;
   private final List<String> expected = new ArrayList<>();
   private final List<String> acknowledged = new ArrayList<>();
   private final List<String> read = new ArrayList<>();
@@ -74,7 +73,7 @@ final class Program implements AutoCloseable {
 
   Program(Places places) {
     admin = Admin.create(Map.of("bootstrap.servers", places.bootstrap(Places.NODES)));
-    client = MilenaClient.join(places.members());
+    client = Brokers.connect(places.bootstrap(Places.NODES));
   }
 
   /** Has the one partition of each topic led by the first of these. */
@@ -148,12 +147,12 @@ final class Program implements AutoCloseable {
 
   private ProducerSettings<String, String> producing() {
     return ProducerSettings.create(
-        client.brokers(), new StringSerializer(), new StringSerializer());
+        client, new StringSerializer(), new StringSerializer());
   }
 
   private ConsumerSettings<String, String> consuming() {
     return ConsumerSettings.create(
-            client.brokers(), new StringDeserializer(), new StringDeserializer())
+            client, new StringDeserializer(), new StringDeserializer())
         .withProperty("auto.offset.reset", "earliest")
         .withProperty("heartbeat.interval.ms", "200");
   }

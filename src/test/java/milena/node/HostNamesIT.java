@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import milena.it.fixture.Await;
 import milena.node.network.StartupThread;
-import milena.streams.MilenaClient;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -24,7 +23,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Nodes whose settings spell the loopback address differently. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class HostNamesIT extends JUnitSuite {
   private static final int VOTERS = 3;
   private static final int BROKER = 4;
@@ -62,7 +60,6 @@ public class HostNamesIT extends JUnitSuite {
         awaitAllNodesApply(admin, "after-" + id);
       }
     }
-    MilenaClient.join("localhost:" + ports.get(0)).close();
 
     MilenaNode.Builder twin =
         builder(BROKER, "127.0.0.1")

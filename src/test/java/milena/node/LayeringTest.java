@@ -316,7 +316,6 @@ public class LayeringTest extends JUnitSuite {
             "MirrorRequests",
             "SchemaRegistry",
             // starting and stopping
-            "MilenaClient",
             "RunningNode",
             "StartupThread");
     assertEquals(

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import milena.it.fixture.Await;
-import milena.streams.MilenaClient;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.junit.Test;
@@ -33,7 +32,6 @@ import org.scalatestplus.junit.JUnitSuite;
  * it.
  */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class SilentMembersIT extends JUnitSuite {
 
   /** One of the silent nodes is Akka's leader, unless the controller is. */
@@ -63,26 +61,6 @@ public class SilentMembersIT extends JUnitSuite {
                     .exists(each -> each.uniqueAddress().equals(runOf(cluster, 4))));
       }
       assertEquals(silent, List.of(runOf(cluster, 2), runOf(cluster, 3)));
-    }
-  }
-
-  @Test
-  public void aClientThatIgnoresGossipDoesNotKeepAnotherOut() throws Exception {
-    try (MilenaCluster cluster = MilenaCluster.builder().nodes(1).start();
-        MilenaClient stuck = MilenaClient.join(cluster.memberAddresses())) {
-      Field field = MilenaClient.class.getDeclaredField("system");
-      field.setAccessible(true);
-      ActorSystem<?> system = (ActorSystem<?>) field.get(stuck);
-      ignoreGossip(system);
-
-      MilenaClient.builder().members(cluster.memberAddresses()).timeout(Await.LIMIT).join().close();
-
-      UniqueAddress client = Cluster.get(system).selfUniqueAddress();
-      assertTrue(
-          Cluster.get(systemOf(cluster, 1))
-              .state()
-              .members()
-              .exists(member -> member.uniqueAddress().equals(client)));
     }
   }
 

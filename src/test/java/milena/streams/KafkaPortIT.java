@@ -46,7 +46,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams as ordinary clients of one node. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class KafkaPortIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 
@@ -201,9 +200,8 @@ public class KafkaPortIT extends JUnitSuite {
 
   @Test
   public void theBrokerSeesTheClientIdOverEveryLink() throws Exception {
-    try (MilenaClient member = MilenaClient.join(STREAMS.node().memberAddress());
-        Admin admin = STREAMS.admin()) {
-      for (Brokers each : List.of(brokers, STREAMS.node().brokers(), member.brokers())) {
+    try (        Admin admin = STREAMS.admin()) {
+      for (Brokers each : List.of(brokers, STREAMS.node().brokers())) {
         String topic = STREAMS.topic(1);
         await(write(each, new ProducerRecord<>(topic, "one")));
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();

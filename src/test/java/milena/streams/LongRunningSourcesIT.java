@@ -29,7 +29,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Tests sources that outlast their committers, their topic's size and their timeouts. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class LongRunningSourcesIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
 
@@ -61,9 +60,6 @@ public class LongRunningSourcesIT extends JUnitSuite {
       assertEquals("old", firstValue(settings.withBrokers(port), topic));
     }
     assertEquals("old", firstValue(settings, topic));
-    try (MilenaClient client = MilenaClient.join(STREAMS.node().memberAddress())) {
-      assertEquals("old", firstValue(settings.withBrokers(client.brokers()), topic));
-    }
   }
 
   @Test

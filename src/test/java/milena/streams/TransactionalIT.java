@@ -48,10 +48,9 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Transactional streams of a client and of a node's own JVM, in a cluster of three nodes. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class TransactionalIT extends JUnitSuite {
   private static MilenaCluster cluster;
-  private static MilenaClient client;
+  private static Brokers client;
   private static Admin admin;
   private static ActorSystem system;
 
@@ -71,7 +70,7 @@ public class TransactionalIT extends JUnitSuite {
             "program",
             ConfigFactory.parseString("akka.actor.provider = local, akka.loglevel = ERROR")
                 .withFallback(ConfigFactory.load()));
-    client = MilenaClient.join(cluster.memberAddresses());
+    client = Brokers.connect(cluster.bootstrapServers());
   }
 
   @AfterClass
@@ -181,7 +180,7 @@ public class TransactionalIT extends JUnitSuite {
       await(
           Source.range(1, count)
               .map(i -> new ProducerRecord<String, String>(topic, "" + i))
-              .runWith(Producer.plainSink(producing(client.brokers())), system));
+              .runWith(Producer.plainSink(producing(client)), system));
     }
     List<String> totals =
         await(
@@ -194,7 +193,7 @@ public class TransactionalIT extends JUnitSuite {
                                 "totals", price.record().value() + "*" + amount.record().value()),
                             ConsumerMessage.createCommittableOffsetBatch(
                                 List.of(price.partitionOffset(), amount.partitionOffset()))))
-                .via(Transactional.flow(producing(client.brokers()), "totals"))
+                .via(Transactional.flow(producing(client), "totals"))
                 .take(count)
                 .map(result -> ((Result<String, String, ?>) result).message().record().value())
                 .runWith(Sink.seq(), system));
@@ -221,7 +220,7 @@ public class TransactionalIT extends JUnitSuite {
   private static Source<TransactionalMessage<String, String>, Consumer.Control> source(
       String topic) {
     return Transactional.source(
-        consuming(client.brokers()).withGroupId(topic + "-readers"), Subscriptions.topics(topic));
+        consuming(client).withGroupId(topic + "-readers"), Subscriptions.topics(topic));
   }
 
   private static void create(String topic, int partitions) throws Exception {
@@ -249,7 +248,7 @@ public class TransactionalIT extends JUnitSuite {
     Queue<ConsumerRecord<String, String>> copied = new ConcurrentLinkedQueue<>();
     Consumer.Control reading =
         Consumer.plainSource(
-                consuming(client.brokers())
+                consuming(client)
                     .withGroupId(name + "-readers")
                     .withProperty("isolation.level", "read_committed"),
                 Subscriptions.topics(topics.get(2)))
@@ -257,14 +256,14 @@ public class TransactionalIT extends JUnitSuite {
             .run(system);
     List<Copier> copiers = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      copiers.add(new Copier(client.brokers(), topics.get(0), topics.get(1), i));
+      copiers.add(new Copier(client, topics.get(0), topics.get(1), i));
       copiers.add(new Copier(cluster.node(1).brokers(), topics.get(1), topics.get(2), i));
     }
     CompletionStage<Done> writing =
         Source.range(0, count - 1)
             .throttle(2_000, Duration.ofSeconds(1))
             .map(i -> new ProducerRecord<String, String>(topics.get(0), "" + i % keys, "" + i))
-            .runWith(Producer.plainSink(producing(client.brokers())), system);
+            .runWith(Producer.plainSink(producing(client)), system);
     for (int round = 0; copied.size() < count - 500; round++) {
       int before = copied.size();
       until("records arrive", () -> copied.size() >= before + 500);

@@ -38,7 +38,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** An unclean election removes records that sources have read, and reuses their offsets. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class TruncationIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 
@@ -62,7 +61,6 @@ public class TruncationIT extends JUnitSuite {
                 .config("offsets.topic.num.partitions", "1")
                 .start();
         Admin admin = Admin.create(cluster.clientProperties());
-        MilenaClient member = MilenaClient.join(cluster.memberAddresses());
         Brokers port = Brokers.connect(cluster.bootstrapServers())) {
       NewTopic topic =
           new NewTopic("orders", Map.of(0, List.of(3, 4)))
@@ -81,7 +79,7 @@ public class TruncationIT extends JUnitSuite {
                   .runWith(Sink.last(), system));
       var stored = new OffsetAndMetadata(last.offset() + 1, last.leaderEpoch(), "");
       Map<String, Brokers> links =
-          Map.of("node", cluster.node(2).brokers(), "member", member.brokers(), "port", port);
+          Map.of("node", cluster.node(2).brokers(), "port", port);
       Map<String, List<String>> seen = new HashMap<>();
       List<DrainingControl<Done>> controls = new ArrayList<>();
       links.forEach(

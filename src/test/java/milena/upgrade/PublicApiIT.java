@@ -29,6 +29,10 @@ import org.scalatestplus.junit.JUnitSuite;
 public class PublicApiIT extends JUnitSuite {
   private static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5", "0.6");
 
+  /** Removed in 0.8, as its changelog announces: no ACL applied to it. */
+  private static final List<String> WITHDRAWN =
+      List.of("milena.streams.MilenaClient", "milena.streams.MilenaClient$Builder");
+
   @Test
   public void nothingPublicIsTakenAwayOrChanged() {
     for (String release : RELEASES) {
@@ -56,6 +60,7 @@ public class PublicApiIT extends JUnitSuite {
     broken.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
     broken.removeIf(PublicApiIT::onlyGainedElementsWithDefaults);
     broken.removeIf(PublicApiIT::isPartitionOffsetThatOnlyLostItsSuperclass);
+    broken.removeIf(type -> WITHDRAWN.contains(type.getFullyQualifiedName()));
     assertTrue(
         new StdoutOutputGenerator(options, new ArrayList<>(broken)).generate(), broken.isEmpty());
   }

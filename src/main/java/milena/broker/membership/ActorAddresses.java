@@ -14,7 +14,7 @@ import milena.common.config.QuorumConfig.Address;
  * Such a host is encoded. All others stay as they are, which is what earlier releases expect.
  */
 public final class ActorAddresses {
-  /** The name of the actor system of every node and client. */
+  /** The name of the actor system of every node. */
   public static final String SYSTEM = "milena";
 
   /** The top-level domain "invalid" is reserved, so no real host matches. */

@@ -76,7 +76,7 @@ public final class CommittedDowning extends AbstractActorWithTimers {
     for (Member member : state.getMembers()) {
       if (member.status() == MemberStatus.down()) {
         downed.add(member);
-      } else if (mayDown && membership.isGone(member.uniqueAddress().longUid())) {
+      } else if (mayDown && isUnwanted(member, membership)) {
         cluster.down(member.address());
         Duration pause = PAUSE_PER_MEMBER.multipliedBy(state.members().size());
         getTimers().startSingleTimer(Due.CHECK, Due.CHECK, pause);
@@ -84,6 +84,12 @@ public final class CommittedDowning extends AbstractActorWithTimers {
     }
     downed.stream().filter(member -> !quarantined.contains(member)).forEach(this::quarantine);
     quarantined = downed;
+  }
+
+  /** During an upgrade, a node of 0.7 may still admit an application. */
+  private static boolean isUnwanted(Member member, MembershipImage membership) {
+    return membership.isGone(member.uniqueAddress().longUid())
+        || member.hasRole(JoinMailbox.APPLICATION);
   }
 
   /**

@@ -135,7 +135,6 @@ public final class FastGossip extends AbstractActorWithTimers {
         recipients.add(member.address());
       }
     }
-    // A client can be the leader, too. It has no such actor, but responds with a newer state.
     if (needsLeader && state.getLeader() != null) {
       recipients.add(state.getLeader());
     }

@@ -11,23 +11,13 @@ import java.util.concurrent.CompletionStage;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.threads.Threads;
 
-/**
- * Requests a controller's name over a connection of its own, without SASL.
- *
- * @param wrapper adds TLS to a connected socket, or returns it as it is
- */
-public record NodeGreeting(Wrapper wrapper) implements ControllerNames.Lookup {
-  public static final NodeGreeting PLAIN = new NodeGreeting((socket, address) -> socket);
+/** Requests a controller's name over a connection of its own, without TLS or SASL. */
+public enum NodeGreeting implements ControllerNames.Lookup {
+  PLAIN;
 
   private static final byte[] GREETING = "NODE".getBytes(StandardCharsets.US_ASCII);
   private static final int TIMEOUT_MS = 5_000;
   private static final int NAME_BYTES_MAX = 1024;
-
-  /** Prepares a connection for the greeting. */
-  @FunctionalInterface
-  public interface Wrapper {
-    Socket wrap(Socket connected, Address address) throws IOException;
-  }
 
   @Override
   public CompletionStage<String> identify(Address address) {
@@ -37,7 +27,7 @@ public record NodeGreeting(Wrapper wrapper) implements ControllerNames.Lookup {
           try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MS);
             socket.setSoTimeout(TIMEOUT_MS);
-            name.complete(greet(socket, address));
+            name.complete(greet(socket));
           } catch (IOException | RuntimeException e) {
             name.completeExceptionally(e);
           }
@@ -47,8 +37,8 @@ public record NodeGreeting(Wrapper wrapper) implements ControllerNames.Lookup {
     return name;
   }
 
-  private String greet(Socket connected, Address address) throws SocketTimeoutException {
-    try (Socket socket = wrapper.wrap(connected, address)) {
+  private static String greet(Socket socket) throws SocketTimeoutException {
+    try {
       socket.getOutputStream().write(GREETING);
       DataInputStream in = new DataInputStream(socket.getInputStream());
       int length = in.readInt();
@@ -58,7 +48,7 @@ public record NodeGreeting(Wrapper wrapper) implements ControllerNames.Lookup {
     } catch (SocketTimeoutException e) {
       throw e;
     } catch (IOException e) {
-      return ""; // earlier releases know no greeting, and close the connection
+      return ""; // only a controller responds; the plain port of a broker closes the connection
     }
   }
 }

@@ -1,5 +1,9 @@
 package milena.broker.membership;
 
+import akka.cluster.ClusterEvent;
+import akka.cluster.Cluster;
+import akka.actor.ActorRef;
+import akka.actor.AbstractActorWithTimers;
 import akka.actor.Props;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Gossip;
@@ -26,9 +30,16 @@ import scala.jdk.javaapi.CollectionConverters;
  * <p>The gossip is internal to the Akka version that Milena is built with; a test checks that this
  * works.
  */
-public final class OverdueJoins extends HubCheck {
+public final class OverdueJoins extends AbstractActorWithTimers {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
+  private enum Due {
+    CHANGED,
+    CHECK
+  }
+
+  private final Cluster cluster = Cluster.get(getContext().getSystem());
+  private final GossipHub hub;
   private final UniqueAddress self = cluster.selfUniqueAddress();
 
   /** The members that were joining or down at the last check. */
@@ -43,20 +54,44 @@ public final class OverdueJoins extends HubCheck {
   }
 
   private OverdueJoins(GossipHub hub) {
-    super(hub, CHECK_INTERVAL);
+    this.hub = hub;
+    ActorRef actor = getSelf();
+    hub.onChange(() -> actor.tell(Due.CHANGED, ActorRef.noSender()));
+    cluster.subscribe(actor, ClusterEvent.initialStateAsEvents(), ClusterEvent.MemberEvent.class);
   }
 
   @Override
   public Receive createReceive() {
     return receiveBuilder()
         .match(GossipEnvelope.class, this::complete)
-        .build()
-        .orElse(super.createReceive());
+        .matchEquals(Due.CHECK, due -> onDue())
+        .matchAny(change -> checkSoon())
+        .build();
   }
 
-  /** A controller that is joining itself may use any member, and its stand-in may be silent. */
   @Override
-  boolean check(CurrentClusterState state) {
+  public void postStop() {
+    cluster.unsubscribe(getSelf());
+  }
+
+  private void onDue() {
+    if (check(cluster.state())) {
+      checkSoon();
+    }
+  }
+
+  private void checkSoon() {
+    if (!getTimers().isTimerActive(Due.CHECK)) {
+      getTimers().startSingleTimer(Due.CHECK, Due.CHECK, CHECK_INTERVAL);
+    }
+  }
+
+  /**
+   * A controller that is joining itself may use any member, and its stand-in may be silent.
+   *
+   * @return whether to check again without a change
+   */
+  private boolean check(CurrentClusterState state) {
     List<Member> others =
         CollectionConverters.asJava(state.members()).stream()
             .filter(member -> !member.uniqueAddress().equals(self))

@@ -29,7 +29,6 @@ import milena.broker.membership.GossipHub;
 import milena.broker.membership.OverdueJoins;
 import milena.broker.membership.PeerWatch;
 import milena.broker.membership.RemovedMembers;
-import milena.broker.membership.UnreachableClients;
 import milena.broker.membership.UnreachablePorts;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
@@ -260,10 +259,6 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     Adapter.actorOf(getContext(), RemovedMembers.props(), "removed-members");
     Adapter.actorOf(getContext(), CommittedDowning.props(hub), "downing");
     Adapter.actorOf(getContext(), OverdueJoins.props(hub), "overdue-joins");
-    Adapter.actorOf(
-        getContext(),
-        UnreachableClients.props(hub, core.problems().outages()),
-        "unreachable-clients");
     ActorRef<Command> self = getContext().getSelf();
     MetadataActors.clusterJoined(core).thenAccept(id -> self.tell(new ClusterKnown(id)));
     return this;

@@ -1,5 +1,6 @@
 package milena.node.network;
 
+import milena.broker.membership.JoinMailbox;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -72,6 +73,7 @@ public final class NodeSystem {
         ConfigFactory.parseMap(
                 DialingMailbox.settings(
                     port.isPresent() ? RemotingMailbox.class : DialingMailbox.class))
+            .withFallback(ConfigFactory.parseMap(JoinMailbox.SETTINGS))
             .withFallback(forAkka(config, remoting, roles))
             .resolve();
     ActorSystem<T> system = create(guardian, whole, names, port);

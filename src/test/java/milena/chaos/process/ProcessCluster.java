@@ -120,13 +120,6 @@ public final class ProcessCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  /** Where a {@code MilenaClient} joins: the addresses of all nodes, running or not. */
-  public String memberAddresses() {
-    return ids().stream()
-        .map(id -> place.host(id) + ":" + ports.get(id)[1])
-        .collect(Collectors.joining(","));
-  }
-
   public Admin admin() {
     return Admin.create(
         Map.of(

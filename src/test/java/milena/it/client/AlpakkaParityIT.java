@@ -10,7 +10,6 @@ import java.util.Optional;
 import milena.it.fixture.TestBroker;
 import milena.node.MilenaNode;
 import milena.streams.Brokers;
-import milena.streams.MilenaClient;
 import milena.streams.parity.Outcome;
 import milena.streams.parity.Scenarios;
 import milena.streams.parity.Target;
@@ -33,7 +32,6 @@ import org.scalatestplus.junit.JUnitSuite;
  * milena.streams} on the same broker, and requires equal outcomes.
  */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class AlpakkaParityIT extends JUnitSuite {
   private static final Map<String, String> BROKER_SETTINGS =
       Map.of(
@@ -95,13 +93,6 @@ public class AlpakkaParityIT extends JUnitSuite {
   @Test
   public void inProcess() throws Exception {
     compare(alpakkaOnMilena, clients, Optional.of(cluster.node(1).brokers()));
-  }
-
-  @Test
-  public void asAClusterMember() throws Exception {
-    try (MilenaClient member = MilenaClient.join(cluster.memberAddresses())) {
-      compare(alpakkaOnMilena, clients, Optional.of(member.brokers()));
-    }
   }
 
   @Test

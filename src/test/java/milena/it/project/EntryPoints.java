@@ -9,7 +9,6 @@ import java.util.Properties;
 import milena.node.MilenaNode;
 import milena.streams.Brokers;
 import milena.streams.ConsumerSettings;
-import milena.streams.MilenaClient;
 import milena.streams.ProducerSettings;
 import milena.testkit.DisposableBroker;
 import milena.testkit.MilenaCluster;
@@ -22,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * Makes the first calls of an application that its arguments name, and prints each outcome. It
  * exits only if they leave no thread behind.
  */
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public final class EntryPoints {
   private EntryPoints() {}
 
@@ -43,7 +41,6 @@ public final class EntryPoints {
       case "system" -> ActorSystem.create().terminate();
       // The check of the libraries comes before that of the addresses.
       case "connect" -> Brokers.connect("", new Properties());
-      case "join" -> MilenaClient.join("");
       case "consumer" ->
           ConsumerSettings.create(
               ConfigFactory.empty(), new StringDeserializer(), new StringDeserializer());

@@ -166,7 +166,6 @@ public class StreamsArtifactIT extends JUnitSuite {
         "connect",
         "consumer",
         "producer",
-        "join",
         "node",
         "kit");
   }

@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import milena.it.fixture.Await;
 import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
-import milena.streams.MilenaClient;
 import milena.streams.ProducerSettings;
 import milena.streams.javadsl.Producer;
 import milena.testing.Slow;
@@ -53,7 +52,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Stock clients of a cluster whose brokers, too, talk to one another over SASL_SSL. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class SecureClusterIT extends JUnitSuite {
   @ClassRule public static final TemporaryFolder FILES = new TemporaryFolder();
 
@@ -193,43 +191,6 @@ public class SecureClusterIT extends JUnitSuite {
               }
             });
       }
-    }
-  }
-
-  @Test
-  public void aProgramWithANodesCertificateWritesByStreams() throws Exception {
-    try (Admin admin = Admin.create(client("apple"))) {
-      admin.createTopics(List.of(new NewTopic("streams", 1, (short) 2))).all().get();
-    }
-    ActorTestKit kit = ActorTestKit.create();
-    try (MilenaClient program =
-        MilenaClient.builder()
-            .members(cluster.memberAddresses())
-            .tls(
-                Map.of(
-                    "ssl.keystore.type",
-                    "PKCS12",
-                    "ssl.keystore.location",
-                    keys.file().toString(),
-                    "ssl.keystore.password",
-                    TestKeys.PASSWORD,
-                    "ssl.truststore.type",
-                    "PKCS12",
-                    "ssl.truststore.location",
-                    trusted.toString(),
-                    "ssl.truststore.password",
-                    TestKeys.PASSWORD))
-            .join()) {
-      Source.single(new ProducerRecord<String, String>("streams", "hello"))
-          .runWith(
-              Producer.plainSink(
-                  ProducerSettings.create(
-                      program.brokers(), new StringSerializer(), new StringSerializer())),
-              kit.system())
-          .toCompletableFuture()
-          .get(30, TimeUnit.SECONDS);
-    } finally {
-      kit.shutdownTestKit();
     }
   }
 

@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import milena.streams.Brokers;
-import milena.streams.MilenaClient;
 import milena.streams.parity.Scenarios;
 import milena.streams.parity.Target;
 import milena.streams.parity.TestClients;
@@ -35,7 +34,6 @@ import org.scalatestplus.junit.JUnitSuite;
  * See "Generated streams" in docs/internals/tests.md for the properties.
  */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class GeneratedStreamsIT extends JUnitSuite {
   private static final boolean IS_ALPAKKA = Boolean.getBoolean("streams.alpakka");
 
@@ -61,7 +59,6 @@ public class GeneratedStreamsIT extends JUnitSuite {
   private ActorSystem system;
   private MilenaCluster cluster;
   private TestClients clients;
-  private MilenaClient member;
   private Brokers port;
 
   @Before
@@ -95,7 +92,6 @@ public class GeneratedStreamsIT extends JUnitSuite {
       clients.createTopic(internal, 1, List.of(1));
     }
     clients.committed("any"); // waits until the coordinator has loaded
-    member = MilenaClient.join(cluster.memberAddresses());
     port = Brokers.connect(clients.bootstrapServers());
     if (IS_ALPAKKA) {
       cluster.faults().delayAnswers("OffsetCommit", Duration.ofMillis(50));
@@ -106,7 +102,7 @@ public class GeneratedStreamsIT extends JUnitSuite {
   public void stop() {
     threads.shutdownNow();
     TestKit.shutdownActorSystem(system);
-    Stream.<AutoCloseable>of(port, member, clients, cluster)
+    Stream.<AutoCloseable>of(port, clients, cluster)
         .forEach(each -> Utils.closeQuietly(each, "test fixture"));
   }
 
@@ -153,7 +149,6 @@ public class GeneratedStreamsIT extends JUnitSuite {
         switch (plan.link()) {
           case PORT -> Optional.of(port);
           case NODE -> Optional.of(cluster.node(1).brokers());
-          case MEMBER -> Optional.of(member.brokers());
           case ALPAKKA -> Optional.empty();
         };
     return plan.commitDelayMs() == 0

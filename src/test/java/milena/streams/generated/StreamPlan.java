@@ -33,7 +33,6 @@ public record StreamPlan(
   public enum Link {
     PORT,
     NODE,
-    MEMBER,
     ALPAKKA
   }
 
@@ -118,7 +117,7 @@ public record StreamPlan(
 
   static StreamPlan of(long seed, boolean isAlpakka) {
     SplittableRandom random = new SplittableRandom(seed);
-    Link link = pick(random, Link.PORT, Link.NODE, Link.MEMBER);
+    Link link = pick(random, Link.PORT, Link.NODE);
     Protocol protocol = pick(random, Protocol.values());
     Topics topics =
         pick(random, Topics.BY_NAME, Topics.BY_NAME, Topics.BY_PATTERN, Topics.ASSIGNED);

@@ -24,7 +24,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import milena.node.MilenaNode;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerSettings;
-import milena.streams.MilenaClient;
 import milena.streams.ProducerMessage;
 import milena.streams.ProducerSettings;
 import milena.streams.StreamsRule;
@@ -51,7 +50,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The manual's first example, and its recipes for cluster members and transactions. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class FirstRecipesIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
   @Rule public final TemporaryFolder temporary = new TemporaryFolder();
@@ -94,27 +92,6 @@ public class FirstRecipesIT extends JUnitSuite {
       assertEquals(100, billed.size());
     } finally {
       TestKit.shutdownActorSystem(system);
-    }
-  }
-
-  @Test
-  public void aMemberOfTheCluster() throws Exception {
-    try (MilenaCluster cluster = MilenaCluster.builder().nodes(1).topic("orders", 1).start()) {
-      String controllers = cluster.memberAddresses();
-      await(
-          Source.single(new ProducerRecord<String, String>("orders", "tea"))
-              .runWith(Producer.plainSink(STREAMS.producing(cluster.brokers())), STREAMS.system()));
-
-      MilenaClient client = MilenaClient.join(controllers);
-      ConsumerSettings<String, String> consuming =
-          ConsumerSettings.create(
-              client.brokers(), new StringDeserializer(), new StringDeserializer());
-
-      try (client) {
-        TopicPartition orders = new TopicPartition("orders", 0);
-        var source = Consumer.plainSource(consuming, Subscriptions.assignmentWithOffset(orders, 0));
-        assertEquals("tea", await(source.runWith(Sink.head(), STREAMS.system())).value());
-      }
     }
   }
 

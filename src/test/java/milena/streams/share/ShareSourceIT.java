@@ -28,7 +28,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import milena.streams.Brokers;
 import milena.streams.ConsumerSettings;
-import milena.streams.MilenaClient;
 import milena.streams.ShareMessage;
 import milena.streams.javadsl.Consumer;
 import milena.streams.javadsl.Consumer.DrainingControl;
@@ -56,7 +55,6 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** The share source on three nodes. Each topic's group has the topic's name. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
 public class ShareSourceIT extends JUnitSuite {
   private static final int LOCK_MS = 3_000;
 
@@ -95,9 +93,6 @@ public class ShareSourceIT extends JUnitSuite {
   public void acceptsReleasesAndRejectsOverEachLink() throws Exception {
     acknowledges("in-process", cluster.brokers());
     acknowledges("kafka-port", port);
-    try (MilenaClient client = MilenaClient.join(cluster.memberAddresses())) {
-      acknowledges("member", client.brokers());
-    }
   }
 
   private static void acknowledges(String topic, Brokers brokers) throws Exception {

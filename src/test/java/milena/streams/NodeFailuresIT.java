@@ -47,12 +47,11 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** Streams of a client and of a node's own JVM, in a cluster of three nodes that lose others. */
 @Category(Slow.class)
-@SuppressWarnings("deprecation") // MilenaClient must keep working
-public class ClientMemberIT extends JUnitSuite {
+public class NodeFailuresIT extends JUnitSuite {
   private static final int TIMEOUT_SECONDS = 180;
 
   private static MilenaCluster cluster;
-  private static MilenaClient client;
+  private static Brokers client;
   private static Admin admin;
   private static ActorSystem system;
 
@@ -71,7 +70,7 @@ public class ClientMemberIT extends JUnitSuite {
             "program",
             ConfigFactory.parseString("akka.actor.provider = local, akka.loglevel = WARNING")
                 .withFallback(ConfigFactory.load()));
-    client = MilenaClient.join(cluster.memberAddresses());
+    client = Brokers.connect(cluster.bootstrapServers());
   }
 
   @AfterClass
@@ -109,7 +108,7 @@ public class ClientMemberIT extends JUnitSuite {
   @Test
   public void exactlyTheAcknowledgedArriveAcrossTheDeathOfTheLeader() throws Exception {
     topic("kept", 1);
-    writeAndReadAcrossTheDeathOfTheLeader("kept", client.brokers());
+    writeAndReadAcrossTheDeathOfTheLeader("kept", client);
   }
 
   @Test
@@ -158,7 +157,7 @@ public class ClientMemberIT extends JUnitSuite {
   @Test
   public void nothingIsLostWhenTheCoordinatorDies() throws Exception {
     topic("shared", 3);
-    readAcrossTheDeathOfTheCoordinator("shared", "readers", client.brokers());
+    readAcrossTheDeathOfTheCoordinator("shared", "readers", client);
   }
 
   @Test
@@ -227,11 +226,11 @@ public class ClientMemberIT extends JUnitSuite {
   public void uncommittedRecordsAreReadAgainAfterACrash() throws Exception {
     topic("again", 1);
     ConsumerSettings<String, String> settings =
-        consuming(client.brokers()).withGroupId("crashing").withProperty("retry.backoff.ms", "20");
+        consuming(client).withGroupId("crashing").withProperty("retry.backoff.ms", "20");
     await(
         Source.range(0, 999)
             .map(i -> new ProducerRecord<String, String>("again", "v" + i))
-            .runWith(Producer.plainSink(producing(client.brokers())), system));
+            .runWith(Producer.plainSink(producing(client)), system));
     CompletionStage<Done> crashed =
         Consumer.committableSource(settings, Subscriptions.topics("again"))
             .map(
@@ -258,20 +257,16 @@ public class ClientMemberIT extends JUnitSuite {
   }
 
   @Test
-  public void aClientsAddressCanBeReusedAfterItLeaves() throws Exception {
-    try (MilenaClient other = MilenaClient.join(cluster.memberAddresses())) {
-      topic("other", 1);
-      ProducerSettings<String, String> settings =
-          ProducerSettings.create(other.brokers(), new StringSerializer(), new StringSerializer());
-      await(
-          Source.single(new ProducerRecord<String, String>("other", "large".repeat(150_000)))
-              .runWith(Producer.plainSink(settings.withProperty("batch.size", "100")), system));
-    }
+  public void aLargeRecordCrossesNodes() throws Exception {
+    topic("other", 1);
+    TopicPartition partition = new TopicPartition("other", 0);
+    Brokers brokers = brokersBeside(leader(partition));
+    await(
+        Source.single(new ProducerRecord<String, String>("other", "large".repeat(150_000)))
+            .runWith(Producer.plainSink(producing(brokers).withProperty("batch.size", "100")), system));
     List<Integer> lengths =
         await(
-            Consumer.plainSource(
-                    consuming(client.brokers()),
-                    Subscriptions.assignment(new TopicPartition("other", 0)))
+            Consumer.plainSource(consuming(brokers), Subscriptions.assignment(partition))
                 .map(record -> record.value().length())
                 .take(1)
                 .runWith(Sink.seq(), system));
