@@ -10,13 +10,17 @@ import static org.apache.kafka.common.acl.AclPermissionType.ALLOW;
 import static org.apache.kafka.common.acl.AclPermissionType.DENY;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -107,6 +111,47 @@ public record AclDecisions(Set<String> superUsers, boolean allowsWithoutRules) {
       return search.found.isAllowed();
     }
     return false;
+  }
+
+  /**
+   * Whether an ACL allows ClusterAction to this principal by its name, from some host. Neither an
+   * ACL for all users nor the lack of ACLs says that somebody is a node.
+   */
+  public static boolean namesNode(AclRules rules, KafkaPrincipal principal) {
+    return !nodeHosts(rules, principal).isEmpty();
+  }
+
+  /** Whether such an ACL applies to a connection from this address, and no ACL denies it. */
+  public static boolean namesNode(AclRules rules, KafkaPrincipal principal, String host) {
+    return !Collections.disjoint(nodeHosts(rules, principal), rules.hostsOf(host))
+        && new AclDecisions(Set.of(), false)
+            .decide(
+                rules,
+                principal,
+                host,
+                AclOperation.CLUSTER_ACTION,
+                ResourceType.CLUSTER,
+                Resource.CLUSTER_NAME)
+            .isAllowed();
+  }
+
+  private static Set<String> nodeHosts(AclRules rules, KafkaPrincipal principal) {
+    String user = text(principal);
+    Set<String> hosts = new HashSet<>();
+    rules.visit(
+        ResourceType.CLUSTER,
+        Resource.CLUSTER_NAME,
+        (pattern, byPrincipal) -> {
+          Stream.ofNullable(user.equals(ANY_PRINCIPAL) ? null : byPrincipal.get(user))
+              .flatMap(Set::stream)
+              .filter(each -> each.permissionType() == ALLOW)
+              .filter(
+                  each ->
+                      each.operation() == ALL || each.operation() == AclOperation.CLUSTER_ACTION)
+              .forEach(each -> hosts.add(each.host()));
+          return true;
+        });
+    return hosts;
   }
 
   private static String text(KafkaPrincipal principal) {

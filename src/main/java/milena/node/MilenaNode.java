@@ -110,7 +110,8 @@ public final class MilenaNode implements NodeHandle {
   }
 
   /**
-   * The {@code host:port} at which other nodes reach this node. A port of 0 in the settings is resolved here.
+   * The {@code host:port} at which other nodes reach this node. A port of 0 in the settings is
+   * resolved here.
    */
   @Override
   public String memberAddress() {

@@ -1,7 +1,5 @@
 package milena.node;
 
-import milena.common.StartFailure;
-import milena.common.config.NodePortProtection;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Adapter;
@@ -25,7 +23,9 @@ import milena.broker.raft.MetadataLog;
 import milena.broker.raft.RatisMetadataLog;
 import milena.broker.raft.StoredMetadata;
 import milena.common.Problem;
+import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
+import milena.common.config.NodePortProtection;
 import milena.http.HttpHandler;
 import milena.http.login.Gate;
 import milena.kafka.api.ControllerClient;
@@ -39,6 +39,7 @@ import milena.node.actors.BrokerParts;
 import milena.node.actors.MetadataLogFactory;
 import milena.node.actors.NodeCore;
 import milena.node.actors.NodeGuardian;
+import milena.node.network.NodePort;
 import milena.node.network.QuorumPeers;
 import milena.node.network.StartupThread;
 import milena.node.recovery.Recovery;
@@ -147,6 +148,10 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (system == null || !metadataLog.isDone() || metadataLog.isCompletedExceptionally()) {
       return "It was waiting for its ports, its actor system and its metadata log to open.";
     }
+    return nodes.port().flatMap(NodePort::refusal).map(why -> why + " ").orElse("") + lastStep();
+  }
+
+  private String lastStep() {
     int leader = controllerId();
     String advice = StartupWait.portAdvice(config.broker(), memberAddress());
     if (leader < 0) {

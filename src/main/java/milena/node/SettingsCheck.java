@@ -1,6 +1,5 @@
 package milena.node;
 
-import milena.common.config.NodePortProtection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig.Listener;
+import milena.common.config.NodePortProtection;
 import milena.common.config.SettingsException;
 import milena.kafka.authentication.BrokerLogin;
 import milena.kafka.authentication.SaslOutcome;
@@ -115,6 +115,9 @@ final class SettingsCheck {
         new NodeSecurity(config, node.voters(), new CompletableFuture<>())) {
       security.expiryError().ifPresent((config.isBroker() ? inCluster() : problems)::add);
       warnings.addAll(security.warnings(node.remoting().host()));
+      if (!config.isController()) { // a start says nothing, since an ACL may name the broker
+        security.namingAdvice(node.remoting().host()).ifPresent(warnings::add);
+      }
     }
     String listener = config.listeners().controller();
     node.voters().stream()

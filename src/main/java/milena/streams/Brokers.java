@@ -14,8 +14,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Gives streams access to the brokers of a cluster. {@link #connect} reaches Milena or Apache Kafka
- * as an ordinary client. {@code MilenaNode.brokers()} returns those of a node in this JVM. It is thread-safe; any number of
- * streams may share it.
+ * as an ordinary client. {@code MilenaNode.brokers()} returns those of a node in this JVM. It is
+ * thread-safe; any number of streams may share it.
  */
 public final class Brokers implements AutoCloseable {
   private final BrokerLink link;

@@ -80,7 +80,7 @@ final class SecuritySetup {
     settings.put("connections.max.reauth.ms", "60000");
     settings.put(
         "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-    settings.put("super.users", "User:broker;User:ANONYMOUS");
+    settings.put("super.users", "User:broker;User:ANONYMOUS;User:CN=node");
   }
 
   private Map<String, String> trustSettings() {

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import milena.streams.Brokers;
 import milena.streams.CommitterSettings;
 import milena.streams.ConsumerSettings;
-import milena.streams.Brokers;
 import milena.streams.ProducerMessage;
 import milena.streams.ProducerMessage.Envelope;
 import milena.streams.ProducerSettings;
@@ -39,8 +39,8 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The client's JVM connects to the Kafka port. One stream writes numbers
- * to a partition, a second reads them, and a third reads them in a group.
+ * The client's JVM connects to the Kafka port. One stream writes numbers to a partition, a second
+ * reads them, and a third reads them in a group.
  */
 final class Program implements AutoCloseable {
   static final TopicPartition PARTITION = new TopicPartition("kept", 0);
@@ -146,13 +146,11 @@ final class Program implements AutoCloseable {
   }
 
   private ProducerSettings<String, String> producing() {
-    return ProducerSettings.create(
-        client, new StringSerializer(), new StringSerializer());
+    return ProducerSettings.create(client, new StringSerializer(), new StringSerializer());
   }
 
   private ConsumerSettings<String, String> consuming() {
-    return ConsumerSettings.create(
-            client, new StringDeserializer(), new StringDeserializer())
+    return ConsumerSettings.create(client, new StringDeserializer(), new StringDeserializer())
         .withProperty("auto.offset.reset", "earliest")
         .withProperty("heartbeat.interval.ms", "200");
   }

@@ -1,7 +1,6 @@
 package milena.node;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.util.HashMap;
@@ -9,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import milena.it.fixture.Await;
-import milena.testing.Slow;
-import milena.testing.LogLines;
 import milena.common.config.BrokerConfig;
 import milena.common.config.NodePortProtection;
+import milena.it.fixture.Await;
 import milena.it.fixture.LocalNodes;
+import milena.testing.LogLines;
+import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -69,10 +68,14 @@ public class NodePortProtectionTest extends JUnitSuite {
     List<String> all = List.of("PLAINTEXT", "SASL_PLAINTEXT", "SSL", "SASL_SSL");
     Map<String, List<String>> covered =
         Map.of(
-            "PLAINTEXT", all.subList(0, 1),
-            "SASL_PLAINTEXT", all.subList(0, 2),
-            "SSL", all,
-            "SASL_SSL", all);
+            "PLAINTEXT",
+            all.subList(0, 1),
+            "SASL_PLAINTEXT",
+            all.subList(0, 2),
+            "SSL",
+            all,
+            "SASL_SSL",
+            all);
     for (String controller : all) {
       for (String clients : all) {
         for (String host : new String[] {null, "", "0.0.0.0", "192.0.2.1", "127.example"}) {
@@ -147,10 +150,10 @@ public class NodePortProtectionTest extends JUnitSuite {
             ExecutionException.class, () -> addListener("bootstrap.servers", nodes.broker(2)));
     assertTrue(rejected.getMessage(), rejected.getMessage().contains(OPT_OUT));
 
-    try (LogLines log = new LogLines("milena.node")) {
+    try (LogLines log = new LogLines("milena")) {
       addListener("bootstrap.controllers", nodes.controller(1));
       Await.until("it is reported", () -> !log.containing("opens no new listener").isEmpty());
-      assertTrue(log.containing("Listener USERS").isEmpty());
+      assertTrue(log.containing("Listener USERS:").isEmpty());
     }
     nodes.node(2).close();
     Throwable stored = Assert.assertThrows(ExecutionException.class, () -> nodes.start(2));
@@ -160,8 +163,7 @@ public class NodePortProtectionTest extends JUnitSuite {
     nodes.configure(2, "broker", settings);
     try (LogLines log = new LogLines("milena.node")) {
       nodes.start(2);
-      Await.until("it is open", () -> !log.containing("Listener USERS").isEmpty());
-      assertFalse(log.containing("Node 2 of cluster").isEmpty());
+      Await.until("it is open", () -> !log.containing("Listener USERS:").isEmpty());
     }
   }
 

@@ -12,7 +12,6 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.UniqueAddress;
 import akka.remote.artery.QuarantinedEvent;
-import java.lang.reflect.Field;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -200,7 +200,7 @@ public class KafkaPortIT extends JUnitSuite {
 
   @Test
   public void theBrokerSeesTheClientIdOverEveryLink() throws Exception {
-    try (        Admin admin = STREAMS.admin()) {
+    try (Admin admin = STREAMS.admin()) {
       for (Brokers each : List.of(brokers, STREAMS.node().brokers())) {
         String topic = STREAMS.topic(1);
         await(write(each, new ProducerRecord<>(topic, "one")));

@@ -263,7 +263,8 @@ public class NodeFailuresIT extends JUnitSuite {
     Brokers brokers = brokersBeside(leader(partition));
     await(
         Source.single(new ProducerRecord<String, String>("other", "large".repeat(150_000)))
-            .runWith(Producer.plainSink(producing(brokers).withProperty("batch.size", "100")), system));
+            .runWith(
+                Producer.plainSink(producing(brokers).withProperty("batch.size", "100")), system));
     List<Integer> lengths =
         await(
             Consumer.plainSource(consuming(brokers), Subscriptions.assignment(partition))

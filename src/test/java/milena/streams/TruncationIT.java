@@ -78,8 +78,7 @@ public class TruncationIT extends JUnitSuite {
                   .take(110)
                   .runWith(Sink.last(), system));
       var stored = new OffsetAndMetadata(last.offset() + 1, last.leaderEpoch(), "");
-      Map<String, Brokers> links =
-          Map.of("node", cluster.node(2).brokers(), "port", port);
+      Map<String, Brokers> links = Map.of("node", cluster.node(2).brokers(), "port", port);
       Map<String, List<String>> seen = new HashMap<>();
       List<DrainingControl<Done>> controls = new ArrayList<>();
       links.forEach(

@@ -34,7 +34,7 @@ public record CertificateHosts(List<String> names, List<String> addresses) {
   }
 
   /** Only the hosts that the subject alternative names list literally. */
-  static CertificateHosts listedIn(X509Certificate certificate) {
+  public static CertificateHosts listedIn(X509Certificate certificate) {
     return new CertificateHosts(
         alternatives(certificate, NAME).stream().filter(name -> !name.contains("*")).toList(),
         alternatives(certificate, ADDRESS));

@@ -1,10 +1,10 @@
 package milena.broker.membership;
 
-import akka.cluster.ClusterEvent;
-import akka.cluster.Cluster;
-import akka.actor.ActorRef;
 import akka.actor.AbstractActorWithTimers;
+import akka.actor.ActorRef;
 import akka.actor.Props;
+import akka.cluster.Cluster;
+import akka.cluster.ClusterEvent;
 import akka.cluster.ClusterEvent.CurrentClusterState;
 import akka.cluster.Gossip;
 import akka.cluster.GossipEnvelope;

@@ -72,7 +72,7 @@ public record ListenerSecurity(
     } else if (!given.usesSasl() && "none".equals(values.get(BrokerSettings.CLIENT_AUTH))) {
       values.put(BrokerSettings.CLIENT_AUTH, "requested");
     }
-    // A node is known by its host, even where no rule names its subject.
+    // Nodes may share a certificate whose subject no rule names.
     String rules = "ssl.principal.mapping.rules";
     values.put(rules, given.text(rules).map(own -> own + ",DEFAULT").orElse("DEFAULT"));
     return new ListenerSecurity(listener, protocol, values, given.providers());
@@ -150,7 +150,9 @@ public record ListenerSecurity(
 
   /** How nodes can do without SASL on this listener; empty without TLS. */
   public Optional<String> certificatesAdvice() {
-    return Optional.of("for certificates alone, write %s:SSL in listener.security.protocol.map".formatted(listener))
+    return Optional.of(
+            "for certificates alone, write %s:SSL in listener.security.protocol.map"
+                .formatted(listener))
         .filter(any -> usesTls());
   }
 

@@ -3,7 +3,6 @@ package milena.common.config;
 import static java.util.stream.Collectors.joining;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -68,7 +67,8 @@ final class SecurityChecks {
     }
   }
 
-  private static void checkNodes(ConfigLayers layers, ListenerSecurity listener, List<String> problems) {
+  private static void checkNodes(
+      ConfigLayers layers, ListenerSecurity listener, List<String> problems) {
     String setting = ListenerSecurity.TO_CONTROLLERS;
     String mechanism = layers.text(setting);
     String usePlain =
@@ -85,7 +85,7 @@ final class SecurityChecks {
     } else if (!MECHANISMS.contains(mechanism) || !listener.mechanisms().contains(mechanism)) {
       problems.add(
           "%s: %s is not among the mechanisms that listener %s can offer; %s"
-              .formatted(setting, mechanism, listener.listener(), usePlain)
+                  .formatted(setting, mechanism, listener.listener(), usePlain)
               + listener.certificatesAdvice().map("; or "::concat).orElse(""));
     } else {
       checkMechanisms(listener, problems);

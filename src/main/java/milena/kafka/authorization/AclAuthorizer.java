@@ -69,6 +69,12 @@ public final class AclAuthorizer implements Authorizer {
     this.controller = controller;
   }
 
+  /** The index for decisions about these ACLs. */
+  public static AclRules rulesOf(AclImage acls) {
+    return new AclRules(
+        acls.byPattern(), acls.byPrincipal(), acls.prefixLengths().keySet(), acls.ranges());
+  }
+
   /** Caches the decisions for one version of the ACLs. */
   private record Verdicts(AclImage image, AclRules rules, Map<Request, Verdict> known) {
     private static final int MAX_KNOWN = 10_000;
@@ -77,14 +83,7 @@ public final class AclAuthorizer implements Authorizer {
     private static final int KNOWN_CHARS_MAX = 500;
 
     Verdicts(AclImage image) {
-      this(
-          image,
-          new AclRules(
-              image.byPattern(),
-              image.byPrincipal(),
-              image.prefixLengths().keySet(),
-              image.ranges()),
-          new ConcurrentHashMap<>());
+      this(image, rulesOf(image), new ConcurrentHashMap<>());
     }
 
     Verdict of(Request requested, Function<Request, Verdict> decide) {

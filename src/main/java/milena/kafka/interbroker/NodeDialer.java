@@ -13,7 +13,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import java.io.EOFException;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -25,7 +24,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import milena.common.config.QuorumConfig.Address;
 import milena.kafka.authentication.InterBrokerSecurity;
@@ -60,7 +58,7 @@ public record NodeDialer(
      *
      * @param session the TLS session, or null
      */
-    Optional<String> rejection(SSLSession session);
+    Optional<String> rejection(SSLSession session, Address address);
   }
 
   /**
@@ -71,10 +69,7 @@ public record NodeDialer(
   public CompletionStage<Channel> connect(Address address, Consumer<String> check) {
     return openToNode(address)
         .thenCompose(
-            channel ->
-                greet(channel, address)
-                    .thenApply(name -> checked(channel, name, check))
-);
+            channel -> greet(channel, address).thenApply(name -> checked(channel, name, check)));
   }
 
   private static Channel checked(Channel channel, String name, Consumer<String> check) {
@@ -98,11 +93,11 @@ public record NodeDialer(
   private CompletionStage<Channel> openToNode(Address address) {
     return security != null && security.usesSasl()
         ? open(address)
-        : open(address).thenApply(this::requireNode);
+        : open(address).thenApply(channel -> requireNode(channel, address));
   }
 
-  private Channel requireNode(Channel channel) {
-    Optional<String> rejection = trust.rejection(channel.attr(SESSION).get());
+  private Channel requireNode(Channel channel, Address address) {
+    Optional<String> rejection = trust.rejection(channel.attr(SESSION).get(), address);
     if (rejection.isPresent()) {
       channel.close();
       throw new AuthenticationException(rejection.get());

@@ -27,12 +27,16 @@ public interface NodeConnections {
   String REJECTED = "refused: ";
 
   /**
-   * Why a peer is no node; empty if it is one.
+   * Describes the other end of a connection.
    *
    * @param user as whom it has authenticated with SASL; null if it hasn't
    * @param session the TLS session, or null
+   * @param address where it has connected from; null if this node has connected
    */
-  Optional<String> rejection(KafkaPrincipal user, SSLSession session);
+  record Peer(KafkaPrincipal user, SSLSession session, InetAddress address) {}
+
+  /** Why a peer is no node; empty if it is one. */
+  Optional<String> rejection(Peer peer);
 
   /** A peer that says it is a node was not let in. */
   void rejected(InetAddress peer, String why);
@@ -41,5 +45,5 @@ public interface NodeConnections {
   String name();
 
   /** Adds a handler to a node's channel, which gets all its bytes. */
-  void accept(Channel channel);
+  void accept(Channel channel, Peer peer);
 }

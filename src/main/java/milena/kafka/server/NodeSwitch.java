@@ -20,8 +20,8 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Distinguishes a node from a Kafka client by the next four bytes, then removes itself from the
- * pipeline. A connection passes up to two switches: at its first bytes, and after TLS and
- * authentication. Each switch calls {@link NodeConnections#rejection} before it admits a
+ * pipeline. A connection passes up to three switches: at its first bytes, before SASL over TLS, and
+ * after authentication. Each switch calls {@link NodeConnections#rejection} before it admits a
  * node.
  *
  * <p>Runs on the connection's event loop.
@@ -73,9 +73,16 @@ final class NodeSwitch extends ByteToMessageDecoder {
                   }
                   ChannelPipeline pipeline = channel.pipeline();
                   LoginHandler.on(channel, listenerName, security, server);
+                  String login = pipeline.context(LoginHandler.class).name();
                   pipeline.addLast(
                       new NodeSwitch(server, nodes, ChannelHandlerContext::fireChannelActive));
                   first.fireChannelActive();
+                  if (security.usesSasl()
+                      && security.tls() != null
+                      && pipeline.get(login) != null) {
+                    pipeline.addBefore(
+                        login, null, new NodeSwitch(server, nodes, beforeLogin -> {}));
+                  }
                 }));
   }
 
@@ -134,7 +141,9 @@ final class NodeSwitch extends ByteToMessageDecoder {
         identified == null || identified.client().renewal() == null
             ? null
             : identified.client().requester().principal();
-    Optional<String> rejection = nodes.rejection(user, SaslAttempt.session(ctx.channel()));
+    NodeConnections.Peer peer =
+        new NodeConnections.Peer(user, SaslAttempt.session(ctx.channel()), peer(ctx.channel()));
+    Optional<String> rejection = nodes.rejection(peer);
     ctx.channel().attr(IS_CHECKED).set(true);
     if (awaitsResponse) {
       byte[] text =
@@ -146,8 +155,8 @@ final class NodeSwitch extends ByteToMessageDecoder {
     }
     if (rejection.isPresent()) {
       isRejected = true;
-      nodes.rejected(peer(ctx.channel()), rejection.get());
-      server.rejected(peer(ctx.channel()), rejection.get());
+      nodes.rejected(peer.address(), rejection.get());
+      server.rejected(peer.address(), rejection.get());
       ctx.close();
       return;
     }
@@ -158,7 +167,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
         pipeline.remove(each);
       }
     }
-    nodes.accept(ctx.channel());
+    nodes.accept(ctx.channel(), peer);
     pipeline.remove(this);
   }
 

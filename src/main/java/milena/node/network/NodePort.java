@@ -2,11 +2,14 @@ package milena.node.network;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +17,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLSession;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
@@ -30,7 +32,6 @@ import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Remoting;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Runs the port at which other nodes connect to this node. On a controller it is the controller
@@ -52,6 +53,9 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   private final CompletableFuture<KafkaServer> server;
   private final CompletableFuture<Consumer<RemotingChannel>> remoting = new CompletableFuture<>();
 
+  /** The connections that only an ACL admits. The port's one event loop owns this map. */
+  private final Map<Channel, Peer> admittedByAcl = new HashMap<>();
+
   /** Each connection has one step at a time. */
   private final ExecutorService dialling =
       Executors.newCachedThreadPool(ThreadFactories.numbered("milena-dial"));
@@ -66,10 +70,11 @@ public final class NodePort implements NodeConnections, AutoCloseable {
     this.config = config;
     this.security = security;
     this.listenerName = config.broker().listeners().controller();
-    this.rejected = new RefusedLinks(config.problems(), listenerName);
+    this.rejected = new RefusedLinks(config.problems(), listenerName, security::ownRemedy);
     config.remoting().requireFreePort();
     ServerConfig settings = settings();
     this.server = StartupThread.run("node-port", () -> bind(settings, atStart));
+    security.onAclChange(() -> server.thenAccept(bound -> loop(bound).execute(this::closeRevoked)));
   }
 
   private ServerConfig settings() {
@@ -121,8 +126,8 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   }
 
   @Override
-  public Optional<String> rejection(KafkaPrincipal user, SSLSession session) {
-    return security.rejection(user, session);
+  public Optional<String> rejection(Peer peer) {
+    return security.rejection(peer);
   }
 
   @Override
@@ -137,10 +142,42 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   }
 
   @Override
-  public void accept(Channel channel) {
+  public void accept(Channel channel, Peer peer) {
+    watchAcl(channel, peer);
     inbound.watch(channel);
     RemotingChannel accepted = RemotingChannel.on(channel);
     remoting.thenAccept(arrivals -> arrivals.accept(accepted));
+  }
+
+  private void watchAcl(Channel channel, Peer peer) {
+    if (!security.isConfigured(peer)) {
+      admittedByAcl.put(channel, peer);
+      channel.closeFuture().addListener(closed -> admittedByAcl.remove(channel));
+      closeIfRevoked(channel, peer);
+    }
+  }
+
+  /** With SASL, only the connecting node has a principal. */
+  private RemotingChannel opened(Channel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (tls != null && !security.client().usesSasl()) {
+      watchAcl(channel, new Peer(null, tls.engine().getSession(), null));
+    }
+    return RemotingChannel.on(channel);
+  }
+
+  /** The broker's heartbeats then stop, so the controller fences it. */
+  private void closeRevoked() {
+    Map.copyOf(admittedByAcl).forEach(this::closeIfRevoked);
+  }
+
+  private void closeIfRevoked(Channel channel, Peer peer) {
+    security.rejection(peer).ifPresent(why -> channel.close());
+  }
+
+  /** Why TLS or authentication keeps this node from another; empty if it does not. */
+  public Optional<String> refusal() {
+    return rejected.latest();
   }
 
   /**
@@ -157,7 +194,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
               .whenCompleteAsync(
                   (channel, failure) -> rejected.dialled(address, failure, dialer.loop()),
                   dialer.loop())
-              .thenApplyAsync(RemotingChannel::on, dialer.loop());
+              .thenApplyAsync(this::opened, dialer.loop());
         });
   }
 

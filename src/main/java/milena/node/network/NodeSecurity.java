@@ -4,11 +4,9 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 import milena.broker.membership.CertificateHosts;
-import milena.broker.membership.NodeCertificates;
 import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
@@ -21,21 +19,24 @@ import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.OwnAccountCallbacks;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.interbroker.NodeDialer;
+import milena.kafka.server.NodeConnections.Peer;
 import milena.metadata.ClusterImage;
-import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.ImageSource;
-import milena.metadata.MetadataEvent;
-import milena.node.settings.AclSettings;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Secures the connections between nodes with the controller listener's settings, and decides which
  * principals are nodes. This class is thread-safe.
  */
 public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
+  private static final String NO_CERTIFICATE =
+      "A node must present a certificate whose issuer is in the other node's ssl.truststore.location";
+
   private final ListenerSecurity settings;
-  private final Set<String> superUsers;
-  private final boolean hasAuthorizer;
+  private final boolean isController;
+  private final NodePrincipals principals;
+
+  /** The addresses of the controllers in this node's settings. */
+  private final List<Address> controllers = new ArrayList<>();
 
   /** Null on a plain listener. */
   private final SecureListener listener;
@@ -58,9 +59,9 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
               .formatted(BrokerSettings.ofListener(settings.listener(), "ssl.keystore.location")));
     }
     this.log = log;
-    this.superUsers = AclSettings.superUsers(config);
-    this.hasAuthorizer = config.layers().optional(AclSettings.CLASS_NAME).isPresent();
-    List<Address> controllers = new ArrayList<>(config.quorum().bootstrap());
+    this.isController = config.isController();
+    this.principals = new NodePrincipals(config, log);
+    controllers.addAll(config.quorum().bootstrap());
     voters.forEach(voter -> controllers.add(voter.address()));
     try {
       this.listener =
@@ -74,11 +75,10 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
       throw new StartFailure(
           e.getMessage().replace("is for brokers", "is for nodes") + advice(settings));
     }
-    List<String> hosts = controllers.stream().map(Address::host).toList();
     this.certificates =
         settings.usesTls()
             ? new NodeCertificates(
-                hosts, superUsers, settings.text("ssl.principal.mapping.rules").orElseThrow())
+                principals, settings.text("ssl.principal.mapping.rules").orElseThrow())
             : null;
   }
 
@@ -133,17 +133,44 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
                     ("Listener %s doesn't trust its own certificate: %s. All nodes connect to each other, so"
                             + " ssl.truststore.location must cover every other controller and broker.")
                         .formatted(settings.listener(), why)));
-    List<X509Certificate> own = listener.tls().own();
-    List<String> rejections =
-        own.stream()
-            .filter(each -> !settings.usesSasl() || !isValidServer(each, host))
-            .flatMap(each -> certificates.rejection(each, List.of()).stream())
-            .toList();
-    if (rejections.size() == own.size()) {
-      rejections.forEach(
-          why -> warnings.add("Nodes with another certificate may reject this node. " + why + "."));
+    if (isController) {
+      namingAdvice(host).ifPresent(warnings::add);
     }
     return warnings;
+  }
+
+  /**
+   * How to make this node's certificate a node's, if some controller must have another one and
+   * {@code super.users} lacks this one.
+   *
+   * @param host where other nodes connect to this one
+   */
+  public Optional<String> namingAdvice(String host) {
+    List<X509Certificate> own = settings.usesTls() ? listener.tls().own() : List.of();
+    CertificateHosts valid = CertificateHosts.of(own);
+    boolean mayBeShared =
+        controllers.stream()
+            .map(Address::host)
+            .allMatch(each -> isController && each.equals(host) || valid.include(each));
+    boolean needsNoName =
+        settings.usesSasl() && own.stream().anyMatch(each -> isValidServer(each, host));
+    if (own.isEmpty()
+        || mayBeShared
+        || needsNoName
+        || own.stream().anyMatch(certificates::isSuperUser)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Nodes with another certificate reject this node, unless its certificate is named as a node's: %s."
+            .formatted(ownRemedy()));
+  }
+
+  /** How the operator makes this node's certificate a node's; only with TLS. */
+  String ownRemedy() {
+    return listener.tls().own().stream()
+        .findFirst()
+        .map(own -> isController ? certificates.listing(own) : certificates.remedy(own))
+        .orElse("list its subject in super.users on all nodes");
   }
 
   /** With SASL, a certificate need not be a node's if the usual rules of TLS accept it. */
@@ -154,14 +181,17 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   }
 
   private Optional<String> certificateRejection(X509Certificate certificate) {
-    return certificates.rejection(certificate, listener.tls().own());
+    return certificates.rejection(certificate, listener.tls().own(), null);
   }
 
   private static String advice(ListenerSecurity settings) {
     String mechanism = settings.text(ListenerSecurity.TO_CONTROLLERS).orElse("");
     return settings.usesSasl() && !mechanism.equals("PLAIN")
         ? ". Nodes authenticate with %s; for a password, write %s=PLAIN%s."
-            .formatted(mechanism, ListenerSecurity.TO_CONTROLLERS, settings.certificatesAdvice().map("; "::concat).orElse(""))
+            .formatted(
+                mechanism,
+                ListenerSecurity.TO_CONTROLLERS,
+                settings.certificatesAdvice().map("; "::concat).orElse(""))
         : "";
   }
 
@@ -207,29 +237,72 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
     return isSecure() ? listener.client() : null;
   }
 
-  /** As {@link milena.kafka.server.NodeConnections#rejection}. */
-  Optional<String> rejection(KafkaPrincipal user, SSLSession session) {
-    if (user != null) {
-      boolean isNode =
-          !hasAuthorizer
-              || superUsers.contains(user.toString())
-              || listener.ownPrincipal().filter(user::equals).isPresent();
-      return isNode
-          ? Optional.empty()
-          : Optional.of("%s is no node's account: super.users doesn't name it".formatted(user));
+  /** Sets the listener for changes that may turn a node into a stranger. It must not block. */
+  void onAclChange(Runnable onChange) {
+    principals.onChange(onChange);
+  }
+
+  /** Whether the peer is a node whatever the ACLs say. */
+  boolean isConfigured(Peer peer) {
+    if (settings.usesSasl()) {
+      return peer.user() != null
+          && (principals.isSuperUser(peer.user().toString())
+              || listener.ownPrincipal().filter(peer.user()::equals).isPresent());
     }
-    return rejection(session);
+    return !settings.usesTls()
+        || Optional.ofNullable(peer.session())
+            .flatMap(NodeCertificates::ofPeer)
+            .filter(each -> certificates.isConfigured(each, listener.tls().own()))
+            .isPresent();
+  }
+
+  /** As {@link milena.kafka.server.NodeConnections#rejection}. */
+  Optional<String> rejection(Peer peer) {
+    if (isConfigured(peer)) {
+      return Optional.empty();
+    } else if (settings.usesSasl() ? peer.user() == null : peer.session() == null) {
+      return Optional.of("a node must use " + settings.protocol() + " at this port");
+    } else if (settings.usesSasl()) {
+      return principals.hasAcl(peer.user(), peer.address())
+          ? Optional.empty()
+          : Optional.of(principals.rejection(peer.user()));
+    }
+    return NodeCertificates.ofPeer(peer.session())
+        .map(each -> certificates.rejection(each, listener.tls().own(), peer.address()))
+        .orElse(Optional.of(NO_CERTIFICATE));
   }
 
   @Override
-  public Optional<String> rejection(SSLSession session) {
-    if (!isSecure()) {
+  public Optional<String> rejection(SSLSession session, Address address) {
+    if (!settings.usesTls()) {
       return Optional.empty();
     }
-    if (session == null || settings.usesSasl()) {
-      return Optional.of("a node must use " + settings.protocol() + " at this port");
+    return NodeCertificates.ofPeer(session)
+        .map(
+            each ->
+                controllers.contains(address)
+                    ? controllerRejection(each)
+                    : certificateRejection(each))
+        .orElse(Optional.of(NO_CERTIFICATE));
+  }
+
+  /**
+   * No ACL counts between controllers or for one. It would work at first, and fail at the next
+   * start, when nodes need the controllers to learn the ACLs.
+   */
+  private Optional<String> controllerRejection(X509Certificate peer) {
+    List<X509Certificate> own = listener.tls().own();
+    if (!certificates.isConfigured(peer, own)) {
+      return Optional.of(
+          "The controller's certificate is not named as a node's: " + certificates.listing(peer));
     }
-    return certificates.rejection(session, listener.tls().own());
+    boolean reliesOnAcl =
+        isController
+            && !own.isEmpty()
+            && own.stream().noneMatch(each -> certificates.isConfigured(each, List.of(peer)));
+    return reliesOnAcl
+        ? Optional.of("This controller's certificate is not named as a node's: " + ownRemedy())
+        : Optional.empty();
   }
 
   @Override

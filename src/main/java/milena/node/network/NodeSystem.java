@@ -1,6 +1,5 @@
 package milena.node.network;
 
-import milena.broker.membership.JoinMailbox;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.membership.ControllerNames;
 import milena.broker.membership.DialingMailbox;
+import milena.broker.membership.JoinMailbox;
 import milena.common.StartFailure;
 import milena.node.settings.Remoting;
 

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
-import milena.broker.membership.NodeCertificates;
 import milena.common.config.QuorumConfig.Address;
 
 /**

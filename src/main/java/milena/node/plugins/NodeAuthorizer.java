@@ -13,7 +13,6 @@ import milena.common.config.BrokerConfig;
 import milena.kafka.api.ImageWaits;
 import milena.kafka.authorization.AclAuthorizer;
 import milena.kafka.authorization.PluginAuthorizer;
-import milena.metadata.AclImage;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
@@ -109,10 +108,7 @@ public final class NodeAuthorizer implements AutoCloseable {
   /** Why Milena's own authorizer would deny this broker's fetches; empty if it wouldn't. */
   public static Optional<String> whyNoReplication(
       BrokerConfig config, ClusterImage image, KafkaPrincipal self, String host) {
-    AclImage acls = image.security().acls();
-    AclRules rules =
-        new AclRules(
-            acls.byPattern(), acls.byPrincipal(), acls.prefixLengths().keySet(), acls.ranges());
+    AclRules rules = AclAuthorizer.rulesOf(image.security().acls());
     return AclSettings.of(config)
         .map(
             own ->

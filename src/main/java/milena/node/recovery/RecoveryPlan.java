@@ -48,7 +48,6 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Computes the metadata of a recovered cluster from what is left of it, without I/O. */
 final class RecoveryPlan {

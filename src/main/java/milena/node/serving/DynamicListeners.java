@@ -1,17 +1,17 @@
 package milena.node.serving;
 
-import java.util.Optional;
-import milena.common.Problems;
-import milena.common.Problem;
-import milena.common.config.NodePortProtection;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import milena.broker.controller.BrokerLifecycle;
+import milena.common.Problem;
+import milena.common.Problems;
 import milena.common.config.BrokerConfig;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.ListenersConfig.Listener;
+import milena.common.config.NodePortProtection;
 import milena.common.config.SettingsException;
 import milena.kafka.server.KafkaServer;
 import milena.metadata.ImageSource;

@@ -1,6 +1,5 @@
 package milena.node.serving;
 
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +9,6 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiRegistry;
 import milena.metadata.BrokerImage.Endpoint;
-import milena.metadata.MetadataEvent;
 import milena.node.actors.NodeCore;
 import milena.node.network.NodePort;
 import milena.node.network.NodeSecurity;

@@ -25,8 +25,7 @@ public final class BootstrapEvents {
    *
    * @param stored the metadata that the node has at its start
    */
-  public static List<MetadataEvent> events(
-      NodeConfig config, ClusterImage stored) {
+  public static List<MetadataEvent> events(NodeConfig config, ClusterImage stored) {
     if (!config.broker().isController()) {
       return List.of();
     }

@@ -32,10 +32,10 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 
 /**
- * Sends a node's requests to the brokers' gateways, which it finds among the members of the
- * actor cluster, and completes the responses. Requests fail at once if their broker is lost or
- * fenced, otherwise after their timeout. Streams limit the number of requests: each partition has
- * one read and a few writes in flight.
+ * Sends a node's requests to the brokers' gateways, which it finds among the members of the actor
+ * cluster, and completes the responses. Requests fail at once if their broker is lost or fenced,
+ * otherwise after their timeout. Streams limit the number of requests: each partition has one read
+ * and a few writes in flight.
  */
 public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
   /** The actor's name, which the remoting settings use. */

@@ -10,7 +10,6 @@
  * maximum size, a write has one batch. Back-pressure limits reads: a stream with a full buffer
  * sends no request.
  *
- * <p>Nodes trust one another. These streams use no listener, and so no
- * authentication or ACLs.
+ * <p>Nodes trust one another. These streams use no listener, and so no authentication or ACLs.
  */
 package milena.streams.link;

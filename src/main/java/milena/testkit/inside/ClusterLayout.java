@@ -1,6 +1,5 @@
 package milena.testkit.inside;
 
-import milena.common.config.NodePortProtection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import milena.common.config.NodePortProtection;
 import milena.node.FreePorts;
 import milena.node.settings.ListenerList;
 import milena.node.settings.ListenerList.Entry;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLSocket;
+import milena.common.Problems;
 import milena.it.fixture.Await;
 import milena.it.fixture.LocalNodes;
 import milena.node.CannotStart;
@@ -31,9 +32,16 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
@@ -56,6 +64,7 @@ public class TlsClusterIT extends JUnitSuite {
   private void configure(int id, Map<String, String> more) throws IOException {
     Map<String, String> settings = new HashMap<>(more);
     settings.put("controller.quorum.voters", "1@" + nodes.controller(1));
+    settings.putIfAbsent("super.users", "User:CN=one;User:CN=two");
     settings.putIfAbsent("listener.security.protocol.map", "PLAINTEXT:SSL,CONTROLLER:SSL");
     nodes.configure(id, id == 1 ? "broker,controller" : "broker", settings);
   }
@@ -134,15 +143,55 @@ public class TlsClusterIT extends JUnitSuite {
     for (int id = 1; id <= 3; id++) {
       Map<String, String> settings = certificates.get(id - 1).settings();
       settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
-      settings.put("super.users", "User:CN=two");
       settings.put("initial.broker.registration.timeout.ms", id == 3 ? "3000" : "60000");
       configure(id, settings);
     }
     nodes.start(1, 2);
-    try (LogLines log = new LogLines("milena.node")) {
+    try (LogLines log = new LogLines(Problems.class)) {
       Throwable failure = Assert.assertThrows(ExecutionException.class, () -> nodes.start(3));
       assertEquals(CannotStart.class, failure.getCause().getClass());
       assertFalse(log.containing("add User:CN=ann to super.users on all nodes").isEmpty());
+      assertTrue(failure.getMessage(), failure.getMessage().contains("add User:CN=ann to"));
+    }
+  }
+
+  @Test
+  public void anAclAddsABrokerAndItsDeletionRemovesTheBroker() throws Exception {
+    TestCertificate admin = authority.issue("CN=admin");
+    for (int id = 1; id <= 3; id++) {
+      Map<String, String> settings = authority.issue("CN=n" + id, names("127.0.0.1")).settings();
+      settings.put("ssl.client.auth", "required");
+      settings.put(
+          "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+      settings.put("super.users", "User:CN=admin;User:CN=n1");
+      settings.put("initial.broker.registration.timeout.ms", id == 3 ? "3000" : "60000");
+      configure(id, settings);
+    }
+    Map<String, Object> client = new HashMap<>(admin.settings());
+    client.put("security.protocol", "SSL");
+    client.put("bootstrap.servers", nodes.broker(1));
+    AclBinding acl =
+        new AclBinding(
+            new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+            new AccessControlEntry(
+                "User:CN=n2", "*", AclOperation.CLUSTER_ACTION, AclPermissionType.ALLOW));
+    nodes.start(1);
+    try (Admin operator = Admin.create(client)) {
+      operator.createAcls(List.of(acl)).all().get();
+    }
+    nodes.launch(2, 3);
+    String error = Assert.assertThrows(ExecutionException.class, () -> nodes.node(3)).getMessage();
+    assertTrue(error, error.contains("milena acls allow 'User:CN=n3' cluster-action --cluster"));
+
+    nodes.node(2).close();
+    nodes.node(1).close();
+    nodes.start(1, 2);
+    assertReplicates(admin);
+
+    try (Admin operator = Admin.create(client)) {
+      operator.deleteAcls(List.of(acl.toFilter())).all().get();
+      Await.until(
+          "the broker is fenced", () -> operator.describeCluster().nodes().get().size() == 1);
     }
   }
 

@@ -27,7 +27,7 @@ public class RefusedLinksTest extends JUnitSuite {
   @Test
   public void aStrangerAtTheControllerPortIsOnlyAFailingClient() {
     Problems problems = new Problems(1);
-    RefusedLinks links = new RefusedLinks(problems, "NODES");
+    RefusedLinks links = new RefusedLinks(problems, "NODES", () -> "add User:own to super.users");
     for (int i = 0; i < 3; i++) {
       links.keptOut(InetAddress.getLoopbackAddress(), "its login failed", loop);
     }
@@ -39,7 +39,7 @@ public class RefusedLinksTest extends JUnitSuite {
     for (String alert : List.of("bad_certificate", "certificate_required", "unknown_ca")) {
       Problems problems = new Problems(1);
       Throwable failure = new SSLHandshakeException("Received fatal alert: " + alert);
-      new RefusedLinks(problems, "NODES")
+      new RefusedLinks(problems, "NODES", () -> "add User:own to super.users")
           .dialled(new Address("peer", 9093), new CompletionException(failure), loop);
       String report = problems.all().toString();
       assertTrue(report, report.contains("listener.name.nodes.ssl.truststore.location"));

@@ -7,6 +7,7 @@ import static milena.node.network.TlsSetup.OTHER_BROKER;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -27,6 +28,7 @@ import milena.common.config.QuorumConfig.Address;
 import milena.common.config.SettingsException;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.authentication.TrialHandshake;
+import milena.kafka.server.NodeConnections.Peer;
 import milena.node.network.TlsSetup.Choice;
 import milena.testing.Extended;
 import milena.testing.SeedRule;
@@ -150,14 +152,14 @@ public class TlsMatrixTest extends JUnitSuite {
     }
   }
 
-  /** Nodes connect in all directions, with no other change than their startup warnings name. */
+  /** Nodes connect in all directions, with no other change than the entries that they advise. */
   private void controllerListener() {
     List<Integer> ids = List.of(CONTROLLER, BROKER, OTHER_BROKER);
     String superUsers =
-        setup.is(Choice.NAMES, "wildcard", "shared") && !setup.is(Choice.EXTENSIONS, "by role")
+        setup.is(Choice.NAMES, "shared") && !setup.is(Choice.EXTENSIONS, "by role")
             ? ""
             : ids.stream()
-                .flatMap(id -> node(id, "").warnings(setup.host(id)).stream())
+                .map(id -> node(id, "").ownRemedy())
                 .flatMap(warning -> ADVICE.matcher(warning).results())
                 .map(advice -> advice.group(1).translateEscapes())
                 .collect(Collectors.joining(";"));
@@ -171,8 +173,12 @@ public class TlsMatrixTest extends JUnitSuite {
       if (setup.is(Choice.PROTOCOL, "SSL")) {
         failure =
             failure
-                .or(() -> nodes.get(from).rejection(client.getSession()))
-                .or(() -> nodes.get(to).rejection(null, server.getSession()));
+                .or(
+                    () ->
+                        nodes
+                            .get(from)
+                            .rejection(client.getSession(), new Address(setup.host(to), 9093)))
+                .or(() -> nodes.get(to).rejection(peer(server)));
       }
       assertEquals("node " + from + " to " + to, Optional.empty(), failure);
     }
@@ -181,7 +187,11 @@ public class TlsMatrixTest extends JUnitSuite {
     assertTrue(
         "a client joins as a node",
         principal(() -> kafkaClient(CLIENT, CONTROLLER), () -> server).equals(REJECTED)
-            || controller.rejection(null, server.getSession()).isPresent());
+            || controller.rejection(peer(server)).isPresent());
+  }
+
+  private static Peer peer(SSLEngine server) {
+    return new Peer(null, server.getSession(), InetAddress.getLoopbackAddress());
   }
 
   private static String principal(Supplier<SSLEngine> client, Supplier<SSLEngine> server) {
