@@ -110,7 +110,7 @@ public class HonouredSettingsTest extends JUnitSuite {
   private static final Set<String> NO_CHOICE =
       Set.of("broker.id", "security.inter.broker.protocol", "listener.security.protocol.map");
 
-  /** Plugins get the settings themselves, and look theirs up by name: see their tests. */
+  /** Plugins and a few checks look these up by name: see their tests. */
   private static final Set<String> BY_NAME =
       Set.of(
           "create.topic.policy.class.name",
@@ -125,6 +125,7 @@ public class HonouredSettingsTest extends JUnitSuite {
           TIER_PLUGIN,
           "authorizer.class.name",
           "super.users",
+          "milena.remote.firewalled",
           "allow.everyone.if.no.acl.found");
 
   /** Settings that each listener can have for itself. */

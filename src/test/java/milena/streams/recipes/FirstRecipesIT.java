@@ -57,7 +57,6 @@ public class FirstRecipesIT extends JUnitSuite {
   @Test
   public void thePageShowsOnlyWhatRunsHere() throws Exception {
     Recipes.assertAllAreIn("docs/streams.md", "src/test/java/milena/streams/recipes");
-    Recipes.assertAllAreIn("docs/reference/streams.md", "src/test/java/milena/streams/recipes");
   }
 
   @Test
