@@ -44,18 +44,22 @@ image:
 # Kafka's settings for all nodes, such as log.retention.hours: 72.
 config: {}
 
-# A certificate for the listeners with SSL or SASL_SSL. The chart generates it into the secret
+# Encrypts all listeners and the HTTP ports. The chart generates a certificate into the secret
 # NAME-tls, unless secretName has tls.crt, tls.key and ca.crt, as cert-manager writes them.
 tls:
   enabled: false
   secretName: ""
 
-# SCRAM users for the listeners with SASL. The chart generates their passwords into the secret
+# Makes clients authenticate as SCRAM users. The chart generates their passwords into the secret
 # NAME-users, unless secretName has a key for each user, and for "broker", which the nodes use.
 sasl:
   enabled: false
-  users: []
+  admins: [] # super users, who create the ACLs
+  users: [] # have no access without ACLs; an upgrade deletes a user that is no longer listed
   secretName: ""
+  # There is an authorizer unless this is false, which gives every user full access. To add the
+  # authorizer to a release that has none, set this to true.
+  authorizer: null
 
 # The name of a secret for other security settings, mounted at /etc/milena/secrets. Its key
 # server.properties overrides the settings above, and client.properties those of the chart's jobs.
@@ -66,24 +70,25 @@ existingSecret: ""
 extraEnvVarsSecret: ""
 serviceAccountName: ""
 
+# An empty protocol follows tls and sasl: SASL_SSL with both, SSL or SASL_PLAINTEXT with one, and
+# PLAINTEXT with neither. With existingSecret, name the protocols.
 listeners:
-  # For clients inside the Kubernetes cluster. Other protocols than PLAINTEXT need tls, sasl or
-  # existingSecret.
+  # For clients inside the Kubernetes cluster.
   client:
     port: 9092
-    protocol: PLAINTEXT
+    protocol: ""
   # Between the brokers, which otherwise replicate over the client listener.
   interBroker:
     enabled: false
     used: true # false only opens it, as the first step in a running release
     port: 9091
-    protocol: PLAINTEXT
+    protocol: ""
   # For clients outside. Each node has a service of its own. List one address per node, in node
   # order, that routes to its service. The nodes advertise these addresses to clients.
   external:
     enabled: false
     port: 9094
-    protocol: SSL
+    protocol: "" # SASL_SSL; without sasl SSL, for which config must require client certificates
     type: LoadBalancer # or NodePort, with nodePorts
     # Cluster: any machine routes to the node, wherever its pod runs. Local: only the pod's own machine
     # does, but the node sees its clients' addresses. Choose that only with a LoadBalancer.
@@ -91,10 +96,10 @@ listeners:
     hosts: []
     nodePorts: []
     annotations: {}
-  # Between the nodes only. Anyone who can reach this port has a node's privileges.
+  # Between the nodes only. It gives full control, so it must be as secure as the other listeners.
   controller:
     port: 9093
-    protocol: PLAINTEXT # or SSL
+    protocol: "" # SSL with tls, where the nodes authenticate with their certificate
 
 # Health checks, metrics and the console.
 http:
@@ -105,11 +110,15 @@ schemaRegistry:
   port: 8081
 
 metrics:
-  enabled: true # annotates the pods for Prometheus
+  enabled: true # annotates the pods for Prometheus, which suffices only without TLS and authentication
+  # With sasl, Prometheus authenticates as a user of its own. The chart generates its credentials into
+  # the secret NAME-metrics, unless secretName has the keys username and password.
+  secretName: ""
   serviceMonitor:
     enabled: false # for the Prometheus operator instead
     interval: 30s
     labels: {}
+    endpoint: {} # more fields of the brokers' endpoint, such as tlsConfig with existingSecret
   prometheusRule:
     enabled: false # the alerts cover all releases, so enable it in one
     labels: {}

@@ -8,6 +8,13 @@ templates read those with parentheses and defaults.
 {{ if .Release.IsUpgrade }}{{ dig "data" "server.properties" "" (lookup "v1" "ConfigMap" .Release.Namespace (include "milena.name" .)) }}{{ end }}
 {{- end }}
 
+{{/* "true" while a release of a chart before 0.8 is upgraded. */}}
+{{- define "milena.isBefore08" -}}
+{{- with and .Release.IsUpgrade (lookup "v1" "ConfigMap" .Release.Namespace (include "milena.name" .)) }}
+{{- if dig "metadata" "labels" "app.kubernetes.io/version" "0.0.0" . | semverCompare "<0.8.0-0" }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* Takes a setting's name and the root. */}}
 {{- define "milena.installedSetting" -}}
 {{- range regexFindAll (printf "(?m)^%s=.*" (regexQuoteMeta (first .))) (include "milena.installed" (last .)) 1 }}{{ splitList "=" . | last }}{{ end }}
@@ -85,13 +92,31 @@ templates read those with parentheses and defaults.
 {{- join "," $voters }}
 {{- end }}
 
+{{/* Takes a key of listeners and the root. The controller's TLS also authenticates the nodes. */}}
+{{- define "milena.protocol" -}}
+{{- $key := first . }}
+{{- $values := (last .).Values }}
+{{- $tls := or ($values.tls).enabled (eq $key "external") | default false }}
+{{- $sasl := and ($values.sasl).enabled (not (and $tls (eq $key "controller"))) | default false }}
+{{- (index $values.listeners $key).protocol | default (print (ternary "SASL_" "" $sasl) (ternary "SSL" "PLAINTEXT" $tls)) }}
+{{- end }}
+
 {{/* The listeners that brokers open inside Kubernetes, as JSON, by their names. */}}
 {{- define "milena.listeners" -}}
-{{- $listeners := dict "CLIENT" .Values.listeners.client }}
+{{- $listeners := dict "CLIENT" (dict "key" "client" "port" .Values.listeners.client.port "protocol" (include "milena.protocol" (list "client" .))) }}
 {{- with .Values.listeners.interBroker }}
 {{- if .enabled }}
-{{- $_ := set $listeners "INTERNAL" (dict "port" (.port | default 9091) "protocol" (.protocol | default "PLAINTEXT")) }}
+{{- $_ := set $listeners "INTERNAL" (dict "key" "interBroker" "port" (.port | default 9091) "protocol" (include "milena.protocol" (list "interBroker" $))) }}
 {{- end }}
+{{- end }}
+{{- toJson $listeners }}
+{{- end }}
+
+{{/* The same with the controller listener, and the external one. */}}
+{{- define "milena.allListeners" -}}
+{{- $listeners := include "milena.listeners" . | fromJson }}
+{{- range $key := ternary (list "controller" "external") (list "controller") (.Values.listeners.external.enabled | default false) }}
+{{- $_ := set $listeners (upper $key) (dict "key" $key "port" (index $.Values.listeners $key).port "protocol" (include "milena.protocol" (list $key $))) }}
 {{- end }}
 {{- toJson $listeners }}
 {{- end }}
@@ -103,6 +128,6 @@ templates read those with parentheses and defaults.
 {{- end }}
 
 {{- define "milena.protocols" -}}
-CLIENT:{{ .Values.listeners.client.protocol }},EXTERNAL:{{ .Values.listeners.external.protocol }},CONTROLLER:{{ .Values.listeners.controller.protocol | default "PLAINTEXT" }}
+CLIENT:{{ include "milena.protocol" (list "client" .) }},EXTERNAL:{{ include "milena.protocol" (list "external" .) }},CONTROLLER:{{ include "milena.protocol" (list "controller" .) }}
 {{- with (include "milena.listeners" . | fromJson).INTERNAL }},INTERNAL:{{ .protocol }}{{ end }}
 {{- end }}

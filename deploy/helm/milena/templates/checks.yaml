@@ -35,8 +35,7 @@
 {{- fail "dedicatedControllers needs heap, resources and size" }}
 {{- end }}
 
-{{- $listeners := set (include "milena.listeners" . | fromJson) "CONTROLLER" .Values.listeners.controller }}
-{{- if .Values.listeners.external.enabled }}{{ $_ := set $listeners "EXTERNAL" .Values.listeners.external }}{{ end }}
+{{- $listeners := include "milena.allListeners" . | fromJson }}
 {{- $ports := list (int .Values.http.port) }}
 {{- if (.Values.schemaRegistry).enabled }}{{ $ports = append $ports (int .Values.schemaRegistry.port) }}{{ end }}
 {{- $config := include "milena.settings" (dict "prefix" "" "values" .Values.config) }}
@@ -46,7 +45,7 @@
 {{- range $name, $listener := $listeners }}
 {{- $ports = append $ports (int $listener.port) }}
 {{- range $part, $value := dict "SSL" "tls" "SASL" "sasl" }}
-{{- if and (contains $part (toString $listener.protocol)) (not (get ($.Values.AsMap) $value | default dict).enabled) (not $hasOwn) (not (and $hasJaas (eq $part "SASL"))) }}
+{{- if and (contains $part $listener.protocol) (not (get ($.Values.AsMap) $value | default dict).enabled) (not $hasOwn) (not (and $hasJaas (eq $part "SASL"))) }}
 {{- fail (printf "The listener %s has the protocol %s, so it needs %s.enabled or existingSecret" $name $listener.protocol $value) }}
 {{- end }}
 {{- end }}
@@ -137,6 +136,10 @@
 {{- fail (printf "Only running brokers can be drained. Start all %d first, and then lower replicaCount" $brokers) }}
 {{- end }}
 
+{{- with include "milena.accessProblems" . }}
+{{- fail (print "Change these values first:" .) }}
+{{- end }}
+
 {{- /* During a rollout, old and new pods must reach each other. A single pod has no others. */}}
 {{- if and $count $isRunning (or $isDedicated (gt $count 1) (gt $brokers 1)) (not (.Values.upgrade).force) }}
 {{- $before := dig "metadata" "annotations" "milena/protocols" (include "milena.installedSetting" (list "listener.security.protocol.map" .)) $installed | splitList "," }}
@@ -146,7 +149,7 @@
 {{- range $listener := concat $before $after }}
 {{- $name := splitList ":" $listener | first }}
 {{- if and (has $name (list $used $next "CONTROLLER")) (not (and (has $listener $before) (has $listener $after))) }}
-{{- fail (printf "The nodes reach each other over the listener %s, so a rollout can't add, remove or change it. See 'Change a listener' in docs/kubernetes.md" $name) }}
+{{- fail (printf "The nodes reach each other over the listener %s, so a rollout can't add, remove or change it. Unless you set its protocol, that follows tls and sasl. See 'Change a listener' in docs/kubernetes.md" $name) }}
 {{- end }}
 {{- range $volume := $installed.spec.template.spec.volumes }}
 {{- $part := get (dict "tls" "SSL" "users" "SASL") $volume.name }}

@@ -39,7 +39,13 @@ data:
     {{- if (.Values.sasl).enabled }}
     sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512
     sasl.mechanism.inter.broker.protocol=PLAIN
-    super.users=User:broker
+    super.users=User:broker{{ range .Values.sasl.admins }};User:{{ . }}{{ end }}
+    {{- with include "milena.authorizerSetting" . }}
+    {{ . }}
+    {{- end }}
+    {{- if hasPrefix "SASL" (include "milena.protocol" (list "controller" .)) }}
+    sasl.mechanism.controller.protocol=PLAIN
+    {{- end }}
     {{- end }}
     {{- include "milena.settings" (dict "prefix" "" "values" .Values.config) | trim | nindent 4 }}
   {{- if (.Values.recovery).enabled }}
@@ -111,9 +117,9 @@ data:
       echo "milena.http.names=$names"
       {{- if (.Values.sasl).enabled }}
       password=$(cat "$settings/users/broker")
-      {{- range $name, $listener := include "milena.listeners" . | fromJson }}
+      {{- range $name, $listener := omit (include "milena.allListeners" . | fromJson) "EXTERNAL" }}
       {{- if hasPrefix "SASL" $listener.protocol }}
-      echo "listener.name.{{ lower $name }}.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"
+      echo "listener.name.{{ lower $name }}.sasl.enabled.mechanisms=PLAIN{{ if ne $name "CONTROLLER" }},SCRAM-SHA-256,SCRAM-SHA-512{{ end }}"
       echo "listener.name.{{ lower $name }}.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username=broker password=\"$password\" user_broker=\"$password\";"
       {{- end }}
       {{- end }}

@@ -6,12 +6,14 @@
 {{- $jobs = append $jobs (dict "name" "drain" "hook" "pre-upgrade") }}
 {{- $jobs = append $jobs (dict "name" "unregister" "hook" "post-upgrade") }}
 {{- end }}
-{{- if and (include "milena.runs" .) (.Values.sasl).enabled .Values.sasl.users }}
-{{- $jobs = append $jobs (dict "name" "users" "hook" "post-install,post-upgrade") }}
+{{- if and (include "milena.runs" .) (.Values.sasl).enabled }}
+{{- $jobs = append $jobs (dict "name" "users" "hook" "post-install,post-upgrade,post-rollback") }}
 {{- end }}
 {{- $listener := get (include "milena.listeners" . | fromJson) (include "milena.interBroker" .) }}
 {{- range $job := $jobs }}
 {{- with $ }}
+{{- $secrets := include "milena.secrets" . | fromJson }}
+{{- if eq $job.name "users" }}{{ $_ := set $secrets "metrics" (include "milena.metricsSecret" .) }}{{ end }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -61,10 +63,34 @@ spec:
                 milena "$@" --client-config /tmp/client.properties --bootstrap {{ include "milena.name" . }}.{{ .Release.Namespace }}.svc:{{ int $listener.port }}
               }
               {{- if eq $job.name "users" }}
-              until ask cluster nodes; do sleep 2; done
-              for user in {{ join " " .Values.sasl.users }}; do
-                ask users set "$user" <"/etc/milena/users/$user"
+              {{- $earlier := list }}
+              {{- if and (include "milena.isBefore08" .) (not .Values.sasl.secretName) }}
+              {{- $earlier = lookup "v1" "Secret" .Release.Namespace (print (include "milena.name" .) "-users") | dig "data" dict | keys }}
+              {{- end }}
+              # This number of iterations marks the chart's users in the cluster itself, so that neither a
+              # failed upgrade nor helm template loses track of them. A chart before 0.8 marked none.
+              mark=4099
+              unmarked=" {{ without $earlier "broker" | sortAlpha | join " " }} "
+              users="{{ include "milena.users" . }}"
+              metrics=$(cat /etc/milena/metrics/username)
+              until known=$(ask users list); do sleep 2; done
+              removed=$(echo "$known" | awk -v mark=$mark -v unmarked="$unmarked" -v listed=" $users $metrics " \
+                'NF == 3 && $2 ~ /^SCRAM-/ && ($3 == mark || index(unmarked, " " $1 " ")) && !index(listed, " " $1 " ") { print $1 }')
+              [ -z "$removed" ] || ask users delete $removed
+              for user in $users; do
+                ask users set "$user" --iterations $mark <"/etc/milena/users/$user"
               done
+              ask users set "$metrics" --iterations $mark </etc/milena/metrics/password
+              {{- $settings := print (include "milena.authorizerSetting" .) "\n" (include "milena.own" .) }}
+              {{- if include "milena.valueIn" (list "authorizer.class.name" $settings) | hasSuffix ".StandardAuthorizer" }}
+              # The rollout that adds the authorizer may not have finished.
+              until acls=$(ask acls list --cluster); do sleep 5; done
+              {{- if eq (include "milena.valueIn" (list "allow.everyone.if.no.acl.found" $settings) | lower) "true" }}
+              # The cluster's first ACL would lock out all other users.
+              echo "$acls" | grep -q '^cluster ' || exit 0
+              {{- end }}
+              until ask acls allow "$metrics" describe --cluster; do sleep 5; done
+              {{- end }}
               {{- else }}
               # A pod that has never started is no broker.
               registered() {
@@ -93,7 +119,7 @@ spec:
           volumeMounts:
             - name: tmp
               mountPath: /tmp
-            {{- range $directory, $_ := include "milena.secrets" . | fromJson }}
+            {{- range $directory, $_ := $secrets }}
             - name: {{ $directory }}
               mountPath: /etc/milena/{{ $directory }}
               readOnly: true
@@ -104,7 +130,7 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
-        {{- range $directory, $secret := include "milena.secrets" . | fromJson }}
+        {{- range $directory, $secret := $secrets }}
         - name: {{ $directory }}
           secret:
             secretName: {{ $secret }}

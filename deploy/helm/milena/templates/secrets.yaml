@@ -2,7 +2,7 @@
 The CA has its own Secret, which no pod mounts. Only a real cluster lists kinds among its APIs. */}}
 {{- $name := include "milena.name" . }}
 {{- $kept := dict }}
-{{- range $kind := list "ca" "tls" "users" }}
+{{- range $kind := list "ca" "tls" "users" "metrics" }}
 {{- $secret := and ($.Capabilities.APIVersions.Has "v1/Secret") (lookup "v1" "Secret" $.Release.Namespace (print $name "-" $kind)) }}
 {{- $_ := set $kept $kind ($secret | default (dict "data" dict "metadata" dict)) }}
 {{- end }}
@@ -69,7 +69,22 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
 data:
-  {{- range prepend (.Values.sasl.users | default list) "broker" }}
+  {{- range print "broker " (include "milena.users" .) | trim | splitList " " }}
   {{ quote . }}: {{ get $kept.users.data . | default (randAlphaNum 32 | b64enc) | quote }}
   {{- end }}
+{{- end }}
+
+{{- if and (.Values.sasl).enabled (not .Values.metrics.secretName) }}
+---
+# Prometheus gets no other password than this one.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-metrics
+  labels:
+    {{- include "milena.labels" . | nindent 4 }}
+type: kubernetes.io/basic-auth
+data:
+  username: {{ b64enc "milena-metrics" }}
+  password: {{ $kept.metrics.data.password | default (randAlphaNum 32 | b64enc) | quote }}
 {{- end }}

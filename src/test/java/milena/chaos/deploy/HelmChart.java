@@ -1,5 +1,8 @@
 package milena.chaos.deploy;
 
+import static org.junit.Assert.assertThrows;
+import static org.junit.Assert.assertTrue;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.Helm;
@@ -38,6 +41,11 @@ record HelmChart(Map<String, JsonNode> objects) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static void assertRejected(String reason, String... values) {
+    String message = assertThrows(RuntimeException.class, () -> render(values)).getMessage();
+    assertTrue(message, message.contains(reason));
   }
 
   private static HelmChart of(String manifests) throws IOException {

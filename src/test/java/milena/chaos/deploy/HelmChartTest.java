@@ -1,5 +1,6 @@
 package milena.chaos.deploy;
 
+import static milena.chaos.deploy.HelmChart.assertRejected;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
@@ -43,11 +44,12 @@ public class HelmChartTest extends JUnitSuite {
   private static final String[] EVERYTHING = {
     "replicaCount: 5",
     "config: {log.retention.hours: 72}",
+    "sasl: {enabled: true}",
     "existingSecret: passwords",
     "listeners:",
     "  external:",
     "    enabled: true",
-    "    protocol: PLAINTEXT",
+    "    protocol: SASL_PLAINTEXT",
     "    type: NodePort",
     "    nodePorts: [30001, 30002, 30003, 30004, 30005]",
     "    hosts: ['a:1', 'b:2', 'c:3', 'd:4', 'e:5']",
@@ -71,9 +73,9 @@ public class HelmChartTest extends JUnitSuite {
 
   private static final String[] SECURE = {
     "tls: {enabled: true}",
-    "sasl: {enabled: true, users: [ann]}",
+    "sasl: {enabled: true, admins: [root], users: [ann]}",
     "dedicatedControllers: {enabled: true}",
-    "listeners: {client: {protocol: SASL_SSL}, interBroker: {enabled: true, protocol: SSL}}"
+    "listeners: {interBroker: {enabled: true}}"
   };
 
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
@@ -126,12 +128,14 @@ public class HelmChartTest extends JUnitSuite {
   public void everyNodeGetsSettingsThatItCanStartWith() throws Exception {
     Path settings = folder.newFolder().toPath();
     HelmChart.render(EVERYTHING).writeFiles(settings);
+    Files.writeString(Files.createDirectory(settings.resolve("users")).resolve("broker"), "secret");
     Files.createDirectory(settings.resolve("secrets"));
     Files.writeString(settings.resolve("secrets/server.properties"), "log.retention.hours=5\n");
 
     Properties first = settingsOf(0, settings);
     assertEquals("broker,controller", first.getProperty("process.roles"));
     assertEquals("true", first.getProperty("milena.balancer.enable"));
+    assertEquals("PLAIN", first.getProperty("sasl.mechanism.controller.protocol"));
     assertEquals(
         "CLIENT://test-milena-0.test-milena-nodes.ns.svc:9092,EXTERNAL://a:1",
         first.getProperty("advertised.listeners"));
@@ -310,12 +314,6 @@ public class HelmChartTest extends JUnitSuite {
     assertRejected(
         "dedicatedControllers.heap is 2g, so dedicatedControllers.resources.limits.memory",
         "dedicatedControllers: {enabled: true, heap: 2g}");
-  }
-
-  private static void assertRejected(String reason, String... values) {
-    String message =
-        Assert.assertThrows(RuntimeException.class, () -> HelmChart.render(values)).getMessage();
-    assertTrue(message, message.contains(reason));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package milena.chaos.deploy;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
 import static org.junit.Assume.assumeTrue;
@@ -154,7 +155,8 @@ public class KubernetesIT extends JUnitSuite {
         helm("tls.enabled=true", "sasl.enabled=true", "sasl.users={ann}", "replicaCount=0")
             .with("install", "a", CHART);
     String notes = install.run();
-    assertTrue(notes, notes.contains("tls.enabled does not protect the client listener"));
+    assertTrue(notes, notes.contains("connect with SASL_SSL"));
+    assertTrue(notes, notes.contains("gets no metrics from the brokers"));
     List<String> generated = List.of(secret("tls", "ca.crt"), secret("users", "ann"));
     helm().run("uninstall", "a");
     install.run();
@@ -330,26 +332,94 @@ public class KubernetesIT extends JUnitSuite {
     String[] secure = {
       "tls.enabled=true",
       "sasl.enabled=true",
+      "sasl.authorizer=false",
+      "config.milena.remote.firewalled=true",
+      "listeners.client.protocol=PLAINTEXT",
+      "listeners.controller.protocol=PLAINTEXT",
       "listeners.interBroker.enabled=true",
-      "listeners.interBroker.protocol=SASL_SSL",
       "listeners.interBroker.used=false"
     };
 
     try (SteadyProducer producer = produce("orders", NO_OUTAGE_SECONDS)) {
       assertRejected("listener INTERNAL", "listeners.interBroker.enabled=true");
+      assertRejected("adds an authorizer", "sasl.enabled=true");
       upgrade(secure);
+      assertRejected(
+          "earlier inter-broker", "listeners.interBroker.used=true", "sasl.authorizer=true");
       upgrade("listeners.interBroker.used=true");
       producer.verify();
     }
-    upgrade("listeners.client.protocol=SASL_SSL", "sasl.users={ann}");
+    upgrade(
+        "listeners.client.protocol=SASL_SSL",
+        "sasl.authorizer=true",
+        "sasl.admins={root}",
+        "sasl.users={ann,bob}");
 
-    assertEquals(
-        1,
-        milena
-            .run("consume", "orders", "-n", 1, "--client-config", settingsOf("ann"))
-            .lines()
-            .count());
     assertNotEquals(0, milena.attempt("topics", "list", "--timeout", 3).exitCode());
+    Command root = as("root");
+    Command ann = as("ann");
+    Command bob = as("bob");
+    assertFalse(ann.run("topics", "list").contains("orders"));
+    root.run("acls", "allow", "*", "read", "--topic", "orders", "--group", "billing");
+    assertEquals(1, ann.run("consume", "orders", "-n", 1, "--group", "billing").lines().count());
+    assertTrue(scrapeBrokers().contains("consumergroup=\"billing\""));
+
+    Command.of("sh", "-c", "echo secret | \"$@\"", "sh", root.words(), "users", "set", "carl")
+        .in(root.environment())
+        .run();
+    upgrade("sasl.users={bob}");
+    Command.Result removed = ann.attempt("topics", "list");
+    assertTrue(
+        removed.output(), removed.exitCode() != 0 && removed.output().contains("uthenticat"));
+    assertTrue(bob.run("topics", "list").contains("orders"));
+    assertTrue("the chart has not created this user", root.run("users", "list").contains("carl"));
+  }
+
+  /** The pods stay pending, since only Helm is asked. */
+  @Test
+  @Category(Extended.ChartSecurity.class)
+  public void aSecuredReleaseOfChart07IsToldWhatToSet() {
+    kubelet.unschedulable().addAll(List.of("a-milena-0", "a-milena-1", "a-milena-2"));
+    Command.of("sh", "-c", "git archive 8230348c deploy | tar -x -C $0").run(home);
+    Command same =
+        helm(
+            "tls.enabled=true",
+            "sasl.enabled=true",
+            "sasl.users={ann}",
+            "listeners.client.protocol=SASL_SSL");
+    same.run("install", "a", home.resolve(CHART), "--no-hooks");
+
+    String steps = same.attempt("upgrade", "a", CHART).output();
+    for (String step : List.of("from PLAINTEXT to SSL", "sasl.authorizer=", "metrics.enabled=")) {
+      assertTrue(steps, steps.contains(step));
+    }
+    assertRejected("config.milena.remote.firewalled=true");
+
+    String accepted =
+        same.run(
+            "upgrade",
+            "a",
+            CHART,
+            "--dry-run=server",
+            "--set=listeners.controller.protocol=PLAINTEXT,config.milena.remote.firewalled=true",
+            "--set=sasl.authorizer=false,sasl.users={bob},metrics.enabled=false");
+    assertTrue(accepted, accepted.contains("unmarked=\" ann \""));
+  }
+
+  /** Returns what the chart's user for Prometheus gets from all brokers. */
+  private String scrapeBrokers() {
+    Command wget =
+        inPod("a-milena-0")
+            .with("wget", "-qO-", "--auth-no-challenge", "--ca-certificate=/etc/milena/tls/ca.crt");
+    List<String> urls =
+        Stream.of(0, 1, 2)
+            .map("https://a-milena-%d.a-milena-nodes.n.svc:9404/metrics"::formatted)
+            .toList();
+    assertNotEquals("without credentials", 0, wget.attempt(urls.get(0)).exitCode());
+    return wget.run(
+        "--user=" + secret("metrics", "username"),
+        "--password=" + secret("metrics", "password"),
+        urls);
   }
 
   @Test
@@ -361,14 +431,8 @@ public class KubernetesIT extends JUnitSuite {
         "dedicatedControllers.heap=200m",
         "tls.enabled=true",
         "sasl.enabled=true",
-        "sasl.users={ann}",
-        "listeners.client.protocol=SASL_SSL",
-        "listeners.controller.protocol=SSL");
-    Path ann = settingsOf("ann");
-    milena =
-        new Command(
-            List.of("sh", "-c", "exec bin/milena \"$@\" --client-config $0", ann.toString()),
-            milena.environment());
+        "sasl.admins={ann}");
+    milena = as("ann");
     assertEquals(List.of(1000, 1001, 1002), voters());
     milena.run("topics", "create", "orders", "--partitions", 3);
 
@@ -479,6 +543,11 @@ public class KubernetesIT extends JUnitSuite {
 
   private JsonNode json(Object... command) throws IOException {
     return new ObjectMapper().readTree(milena.with(command).run("--json"));
+  }
+
+  private Command as(String user) throws IOException {
+    return Command.of("sh", "-c", "exec bin/milena \"$@\" --client-config $0", settingsOf(user))
+        .in(milena.environment());
   }
 
   private Path settingsOf(String user) throws IOException {
