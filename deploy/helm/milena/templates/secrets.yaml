@@ -20,7 +20,14 @@ The CA has its own Secret, which no pod mounts. Only a real cluster lists kinds 
 {{- $hosts = concat $hosts (list $full (print $full ".svc") (print $full ".svc.cluster.local")) }}
 {{- end }}
 {{- $addresses := list }}
-{{- range .Values.listeners.external.hosts }}
+{{- /* A node knows another by a certificate with the same names or more, so earlier hosts stay. A chart
+before 0.8 has them only in its script. */}}
+{{- $external := dig "annotations" "milena/external" "" $kept.tls.metadata }}
+{{- if include "milena.isBefore08" . }}
+{{- $external = lookup "v1" "ConfigMap" .Release.Namespace $name | dig "data" "start.sh" "" | regexFind "(?m)^set -- .*" | trimPrefix "set --" | replace "'" "" }}
+{{- end }}
+{{- $external = concat (splitList " " $external) (.Values.listeners.external.hosts | default list) | compact | uniq }}
+{{- range $external }}
 {{- $host := regexReplaceAll ":[0-9]+$" . "" | trimAll "[]" }}
 {{- if regexMatch "^[0-9.]+$|:" $host }}{{ $addresses = append $addresses $host }}{{ else }}{{ $hosts = append $hosts $host }}{{ end }}
 {{- end }}
@@ -53,6 +60,7 @@ metadata:
   annotations:
     helm.sh/resource-policy: keep
     milena/hosts: {{ $covered | quote }}
+    milena/external: {{ join " " $external | quote }}
 type: kubernetes.io/tls
 data:
   {{- toYaml $data | nindent 2 }}

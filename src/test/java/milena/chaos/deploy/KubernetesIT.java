@@ -386,6 +386,8 @@ public class KubernetesIT extends JUnitSuite {
             "tls.enabled=true",
             "sasl.enabled=true",
             "sasl.users={ann}",
+            "listeners.external.enabled=true",
+            "listeners.external.hosts={a:1,b:1,c:1}",
             "listeners.client.protocol=SASL_SSL");
     same.run("install", "a", home.resolve(CHART), "--no-hooks");
 
@@ -394,6 +396,7 @@ public class KubernetesIT extends JUnitSuite {
       assertTrue(steps, steps.contains(step));
     }
     assertRejected("config.milena.remote.firewalled=true");
+    assertRejected("The external listener would admit anybody");
 
     String accepted =
         same.run(
@@ -402,8 +405,10 @@ public class KubernetesIT extends JUnitSuite {
             CHART,
             "--dry-run=server",
             "--set=listeners.controller.protocol=PLAINTEXT,config.milena.remote.firewalled=true",
+            "--set=listeners.external.protocol=SASL_SSL,listeners.external.hosts={a:1,b:1,d:1}",
             "--set=sasl.authorizer=false,sasl.users={bob},metrics.enabled=false");
     assertTrue(accepted, accepted.contains("unmarked=\" ann \""));
+    assertTrue(accepted, accepted.contains("milena/external: \"a:1 b:1 c:1 d:1\""));
   }
 
   /** Returns what the chart's user for Prometheus gets from all brokers. */
