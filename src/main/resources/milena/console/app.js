@@ -111,7 +111,9 @@ function open() {
   if (hasData || isLost) begin();
   listen(`api/live/${question}?${query(asked)}`, (event) => {
     if (event.status === 401) {
-      location.reload();
+      // The stream has outlived its token, but a proxy adds a new one to each request.
+      stream.close();
+      sessionState().then((state) => (state === 'valid' ? reopen() : location.reload()));
       return;
     }
     if (event.status >= 500) setTimeout(() => shown === next && reopen(), 3000);
@@ -179,14 +181,24 @@ function lost(now) {
   }
 }
 
+/** Says whether the session is 'valid' or has 'ended', or the node is 'silent'. */
+async function sessionState() {
+  try {
+    const response = await fetch('api/session', { signal: AbortSignal.timeout(PATIENCE_MS) });
+    if (response.status === 401) return 'ended';
+    if (!response.ok) return 'silent';
+    return (await response.json()).user === session.user ? 'valid' : 'ended';
+  } catch {
+    return 'silent';
+  }
+}
+
 /** A machine that is off or cut off closes no connection: only a question finds it silent. */
 async function watch() {
   if (stream && !document.hidden) {
-    const isThere = await fetch('api/session', { signal: AbortSignal.timeout(PATIENCE_MS) }).then(
-      (response) => response.ok,
-      () => false,
-    );
-    if (!isThere) lost(true);
+    const state = await sessionState();
+    if (state === 'ended') location.reload();
+    else if (state === 'silent') lost(true);
     else if (lostTimer !== null) reopen();
   }
   setTimeout(watch, 2000);

@@ -97,9 +97,9 @@ public record PortPolicy(
   }
 
   String describe() {
-    return tls.map(each -> "It has the certificate of listener " + each.listener() + ". ")
+    return tls.map(each -> "The port has the certificate of listener " + each.listener() + ". ")
             .orElse("")
-        + (protection.authentication() ? advice() : "It needs no credentials.");
+        + (protection.authentication() ? advice() : "The port needs no credentials.");
   }
 
   /** Tells a stranger which credentials to send. */

@@ -112,7 +112,7 @@ public class ConsoleIT extends JUnitSuite {
     browser.awaitText("The user or the password is too long");
     logIn("admin", "secret");
     browser.awaitText("There is no topic yet.");
-    browser.awaitText("its password for the console is wrong");
+    browser.awaitText("its password for the console or the metrics is wrong");
     browser.screenshot("empty-cluster");
 
     String button =
@@ -241,6 +241,11 @@ public class ConsoleIT extends JUnitSuite {
     browser.awaitText("There is no topic yet.");
     browser.open(address("#topic?name=orders"));
     browser.awaitText("The topic orders doesn't exist, or you may not see it.");
+
+    // The next page finds the session gone, as after a restart of the node.
+    browser.value("fetch('api/logout', {method: 'POST'}).then(() => (location.hash = '#topics'))");
+    logIn("ann", "apple");
+    browser.awaitText("There is no topic yet.");
 
     node.stop();
     browser.awaitText("This node doesn’t respond.");
