@@ -189,18 +189,21 @@ public final class NodePort implements NodeConnections, AutoCloseable {
     return server.thenCompose(
         bound -> {
           NodeDialer dialer = dialer(bound);
-          return dialer
-              .connect(address, check)
-              .whenCompleteAsync(
-                  (channel, failure) -> rejected.dialled(address, failure, dialer.loop()),
-                  dialer.loop())
+          return reported(dialer.connect(address, check), address, dialer.loop())
               .thenApplyAsync(this::opened, dialer.loop());
         });
   }
 
   /** Asks who listens at an address; the response is as {@link #name}. */
   CompletionStage<String> identify(Address address) {
-    return server.thenCompose(bound -> dialer(bound).identify(address));
+    return server.thenCompose(
+        bound -> reported(dialer(bound).identify(address), address, loop(bound)));
+  }
+
+  private <T> CompletionStage<T> reported(
+      CompletionStage<T> attempt, Address address, EventLoop loop) {
+    return attempt.whenCompleteAsync(
+        (result, failure) -> rejected.dialled(address, failure, loop), loop);
   }
 
   private static EventLoop loop(KafkaServer bound) {

@@ -143,7 +143,7 @@ public class TlsClusterIT extends JUnitSuite {
     for (int id = 1; id <= 3; id++) {
       Map<String, String> settings = certificates.get(id - 1).settings();
       settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
-      settings.put("initial.broker.registration.timeout.ms", id == 3 ? "3000" : "60000");
+      settings.put("initial.broker.registration.timeout.ms", id == 3 ? "5000" : "60000");
       configure(id, settings);
     }
     nodes.start(1, 2);
@@ -164,7 +164,7 @@ public class TlsClusterIT extends JUnitSuite {
       settings.put(
           "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
       settings.put("super.users", "User:CN=admin;User:CN=n1");
-      settings.put("initial.broker.registration.timeout.ms", id == 3 ? "3000" : "60000");
+      settings.put("initial.broker.registration.timeout.ms", id == 3 ? "5000" : "60000");
       configure(id, settings);
     }
     Map<String, Object> client = new HashMap<>(admin.settings());
