@@ -27,7 +27,8 @@ import org.scalatestplus.junit.JUnitSuite;
  * ({@link ApiBoundaryTest}), and every public class below {@code milena.testkit}.
  */
 public class PublicApiIT extends JUnitSuite {
-  private static final List<String> RELEASES = List.of("0.1", "0.2", "0.3", "0.4", "0.5", "0.6");
+  private static final List<String> RELEASES =
+      List.of("0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7");
 
   /** Removed in 0.8, as its changelog announces: no ACL applied to it. */
   private static final List<String> WITHDRAWN =

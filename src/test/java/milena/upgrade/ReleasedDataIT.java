@@ -105,24 +105,50 @@ public class ReleasedDataIT extends JUnitSuite {
   }
 
   @Test
-  public void oneNodeOfRelease06ThatLostPower() throws Exception {
-    opensWhole("0.6/1-kill.zip", 1);
-  }
-
-  @Test
-  public void threeNodesOfRelease06ThatWereStopped() throws Exception {
-    opensWhole("0.6/3-stop.zip", 3);
-  }
-
-  @Test
   public void threeNodesOfRelease06ThatLostPower() throws Exception {
     opensWhole("0.6/3-kill.zip", 3);
   }
 
   @Test
-  public void aDegradedAndADemotedBrokerOfRelease06() throws Exception {
+  public void oneNodeOfRelease07ThatWasStopped() throws Exception {
+    opensWhole("0.7/1-stop.zip", 1);
+  }
+
+  @Test
+  public void oneNodeOfRelease07ThatLostPower() throws Exception {
+    opensWhole("0.7/1-kill.zip", 1);
+  }
+
+  @Test
+  public void threeNodesOfRelease07ThatWereStopped() throws Exception {
+    opensWhole("0.7/3-stop.zip", 3);
+  }
+
+  @Test
+  public void threeNodesOfRelease07ThatLostPower() throws Exception {
+    opensWhole("0.7/3-kill.zip", 3);
+  }
+
+  @Test
+  public void aPartitionInEachStateOfRecoveryOfRelease07() throws Exception {
     Path directory = folder.getRoot().toPath();
-    unpack("0.6/degraded.zip", directory);
+    unpack("0.7/recovery.zip", directory);
+    StoredRecovery.goesOn(directory);
+  }
+
+  @Test
+  public void aDegradedAndADemotedBrokerOfRelease06() throws Exception {
+    opensDegraded("0.6/degraded.zip");
+  }
+
+  @Test
+  public void aDegradedAndADemotedBrokerOfRelease07() throws Exception {
+    opensDegraded("0.7/degraded.zip");
+  }
+
+  private void opensDegraded(String archive) throws Exception {
+    Path directory = folder.getRoot().toPath();
+    unpack(archive, directory);
     StoredDegradations.assertStoredIn(directory);
     try (MilenaCluster cluster = StoredDegradations.plan(directory).start()) {
       assertEquals(
@@ -152,6 +178,11 @@ public class ReleasedDataIT extends JUnitSuite {
     restoresBackup("0.6/1-stop.zip");
   }
 
+  @Test
+  public void aBackupOfRelease07IsRestored() throws Exception {
+    restoresBackup("0.7/1-stop.zip");
+  }
+
   private void restoresBackup(String archive) throws Exception {
     Path directory = folder.getRoot().toPath();
     unpack(archive, directory);
@@ -175,6 +206,14 @@ public class ReleasedDataIT extends JUnitSuite {
       List<String> records = recordsOf(Files.readAllLines(directory.resolve(StoredCluster.FACTS)));
       assertFalse(records.isEmpty());
       assertEquals(records, recordsOf(StoredCluster.facts(node.bootstrapServers())));
+      keepsRecordsWaiting(directory, node.bootstrapServers());
+    }
+  }
+
+  private static void keepsRecordsWaiting(Path directory, String servers) throws Exception {
+    Path facts = directory.resolve(StoredDelays.FACTS);
+    if (Files.exists(facts)) {
+      StoredDelays.waitUntilTheDelayIsLowered(servers, Files.readAllLines(facts));
     }
   }
 
@@ -232,6 +271,7 @@ public class ReleasedDataIT extends JUnitSuite {
         continuesToMirror(source.bootstrapServers(), servers);
         servesTheSameSchemas(new RegistryNode(cluster.node(nodes)), directory);
       }
+      keepsRecordsWaiting(directory, servers);
       if (facts.contains("topic " + StoredBalancer.TOPIC)) {
         StoredBalancer.finishesWhenResumed(servers, nodes);
       }

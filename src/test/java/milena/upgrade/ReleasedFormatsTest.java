@@ -43,7 +43,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class ReleasedFormatsTest extends JUnitSuite {
   /** 0.2-pre is a development build between 0.1 and 0.2. */
   private static final List<String> RELEASES =
-      List.of("0.1", "0.2-pre", "0.2", "0.3", "0.4", "0.5", "0.6");
+      List.of("0.1", "0.2-pre", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7");
 
   /** The releases that brought new events. */
   private static final List<String> WITH_EVENTS = List.of("0.1", "0.2-pre", "0.3");

@@ -65,6 +65,9 @@ final class StoredCluster {
     StoredSchemas.fill(registry);
     Files.write(directory.resolve(StoredSchemas.FACTS), StoredSchemas.facts(registry));
     StoredBalancer.fill(cluster.bootstrapServers(), nodes);
+    StoredDelays.fill(cluster.bootstrapServers(), (short) nodes);
+    Files.write(
+        directory.resolve(StoredDelays.FACTS), StoredDelays.facts(cluster.bootstrapServers()));
     StoredJournal journal = StoredJournal.fill(directory, cluster.bootstrapServers(), nodes);
     StoredFeatures.fill(cluster.bootstrapServers(), (short) nodes);
     Files.write(directory.resolve(FACTS), facts(cluster.bootstrapServers()));
@@ -191,6 +194,7 @@ final class StoredCluster {
       facts.add("brokers " + changed(admin, new ConfigResource(ConfigResource.Type.BROKER, "")));
       Collection<String> names = new TreeSet<>(admin.listTopics().names().get());
       names.remove(StoredFeatures.TOPIC);
+      names.remove(StoredDelays.TOPIC);
       names.remove("_schemas");
       Map<String, TopicDescription> topics =
           new TreeMap<>(admin.describeTopics(names).allTopicNames().get());
@@ -221,6 +225,15 @@ final class StoredCluster {
         .map(entry -> entry.name() + "=" + entry.value())
         .sorted()
         .collect(Collectors.joining(" "));
+  }
+
+  /** The facts about the first partition of a topic. */
+  static List<String> records(String servers, String clientId, String topic) {
+    Properties config = config(servers);
+    config.put("client.id", clientId);
+    try (KafkaConsumer<String, String> consumer = consumer(config)) {
+      return records(consumer, new TopicPartition(topic, 0));
+    }
   }
 
   private static List<String> records(KafkaConsumer<String, String> consumer, TopicPartition of) {
