@@ -1,6 +1,7 @@
 package milena.it.group;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assume.assumeFalse;
 
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.fixture.BrokerRule;
 import milena.it.fixture.TestBroker;
+import milena.metadata.DeletedTopic;
 import milena.testing.Slow;
 import milena.testing.WireClient;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -29,9 +31,11 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Endpoint;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.KeyValue;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Subtopology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskIds;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TaskOffset;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.TopicInfo;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData.Topology;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -120,6 +124,22 @@ public class StreamsGroupIT extends JUnitSuite {
   private StreamsGroupHeartbeatResponseData send(
       StreamsGroupHeartbeatRequestData request, int version) throws IOException {
     return client.call(StreamsGroupHeartbeatResponseData.class, request, version);
+  }
+
+  /** A topology needs only the permission to create its topics. */
+  @Test
+  public void aTopologyUndeletesNoTopic() throws Exception {
+    assumeFalse(TestBroker.isApacheKafka());
+    String deleted = kafka.topic("changelog", PARTITIONS);
+    kafka.admin().deleteTopics(List.of(deleted)).all().get();
+    var undelete = new KeyValue().setKey(DeletedTopic.UNDELETE).setValue("");
+    var changelog = new TopicInfo().setName(deleted).setTopicConfigs(List.of(undelete));
+    StreamsGroupHeartbeatRequestData join = join("one");
+    join.topology().subtopologies().get(0).setStateChangelogTopics(List.of(changelog));
+    Await.until(
+        "the creation has failed",
+        () -> String.valueOf(send(join, 1).status()).contains("Unknown topic config name"));
+    assertFalse(kafka.admin().listTopics().names().get().contains(deleted));
   }
 
   private Errors error(StreamsGroupHeartbeatRequestData request) throws IOException {

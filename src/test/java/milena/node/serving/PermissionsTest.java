@@ -18,8 +18,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.access.Requester;
+import milena.common.TaggedField;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
+import milena.metadata.DeletedTopic;
 import milena.metadata.SecurityEvent;
 import milena.metadata.TopicEvent;
 import org.apache.kafka.common.Uuid;
@@ -27,6 +29,10 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
@@ -54,6 +60,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
+import org.junit.Assert;
 import org.junit.Test;
 import org.slf4j.LoggerFactory;
 
@@ -306,6 +313,39 @@ public class PermissionsTest extends PermissionsFixture {
     images.apply(new TopicEvent.TopicDeleted(TOPIC_ID));
     List<Map<Errors, Integer>> absent = byName.stream().map(line -> call(line, List.of())).toList();
     assertEquals(forbidden, absent);
+  }
+
+  /** The ACLs on the name may have been granted for a later topic. */
+  @Test
+  public void onlyAnOperatorUndeletesOrPurgesATopic() {
+    Stream.of("ALL TOPIC reused", "CREATE CLUSTER kafka-cluster", "DELETE CLUSTER kafka-cluster")
+        .forEach(each -> images.apply(new SecurityEvent.AclCreated(rule(each.split(" ")))));
+    assertEquals(List.of(), errorsOfCreation("retention.ms"));
+    assertEquals(
+        List.of(Errors.CLUSTER_AUTHORIZATION_FAILED), errorsOfCreation(DeletedTopic.UNDELETE));
+    assertFalse(seen.toString(), seen.toString().contains("reused"));
+    var purge = new DeleteTopicsRequestData();
+    purge.topics().add(new DeleteTopicsRequestData.DeleteTopicState().setName("reused"));
+    serve(ApiKeys.DELETE_TOPICS, (short) 6, purge, null);
+    TaggedField.PURGE.putLongs(purge, 1, 2);
+    Assert.assertThrows(
+        ClusterAuthorizationException.class,
+        () -> serve(ApiKeys.DELETE_TOPICS, (short) 6, purge, null));
+
+    images.apply(new SecurityEvent.AclCreated(rule("ALTER", "CLUSTER", "kafka-cluster")));
+    assertEquals(List.of(), errorsOfCreation(DeletedTopic.UNDELETE));
+    serve(ApiKeys.DELETE_TOPICS, (short) 6, purge, null);
+    assertEquals(purge, seen);
+  }
+
+  private List<Errors> errorsOfCreation(String config) {
+    var topic = new CreateTopicsRequestData.CreatableTopic().setName("reused");
+    topic.configs().add(new CreateTopicsRequestData.CreatableTopicConfig().setName(config));
+    var request = new CreateTopicsRequestData();
+    request.topics().add(topic);
+    var response = new CreateTopicsResponseData();
+    serve(ApiKeys.CREATE_TOPICS, (short) 7, request, response).toCompletableFuture().join();
+    return response.topics().stream().map(each -> Errors.forCode(each.errorCode())).toList();
   }
 
   /** Clients need them to connect. */

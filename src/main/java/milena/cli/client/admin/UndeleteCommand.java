@@ -21,6 +21,7 @@ import milena.metadata.DeletedTopic;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Timer;
 import picocli.CommandLine.Command;
@@ -61,27 +62,22 @@ final class UndeleteCommand extends ClientCommand {
   protected void run() throws IOException {
     configs.putAll(Configs.withoutUnits(configs));
     try (DirectBrokerClient client = new DirectBrokerClient(cluster.properties())) {
-      ifAuthorized("that the brokers still have its files", () -> checkFiles(client));
+      try {
+        checkFiles(client);
+      } catch (ClusterAuthorizationException e) {
+        throw new CommandFailure("Undeleting a topic needs Alter and Describe on the cluster.");
+      }
       configs.put(DeletedTopic.UNDELETE, id);
       NewTopic topic = new NewTopic(name, Optional.empty(), Optional.empty()).configs(configs);
       reportEach("Undeleted", "undeleted", admin().createTopics(List.of(topic)).values(), Set.of());
       printError(
           "Consumer groups continue at their committed offsets. Share groups, groups that have"
               + " read a new topic of this name, and consumers that were started with assign() since the deletion need 'milena groups reset-offsets'.");
-      ifAuthorized("its partitions", () -> checkTransactions(awaitLeaders(client.timeoutMs())));
-    }
-  }
-
-  private interface Check {
-    void run() throws IOException;
-  }
-
-  /** Undeleting needs only the Create ACL. */
-  private void ifAuthorized(String subject, Check check) throws IOException {
-    try {
-      check.run();
-    } catch (AuthorizationException e) {
-      printError("This user is not authorized to check " + subject + ".");
+      try {
+        checkTransactions(awaitLeaders(client.timeoutMs()));
+      } catch (AuthorizationException e) {
+        printError("This user is not authorized to check its partitions.");
+      }
     }
   }
 

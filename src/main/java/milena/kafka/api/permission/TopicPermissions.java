@@ -12,10 +12,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import milena.common.ClientText;
+import milena.common.TaggedField;
 import milena.kafka.api.AuthorizedOperations;
 import milena.kafka.api.UnknownTopics;
 import milena.kafka.api.permission.ItemRule.Rejected;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.ImageSource;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -49,6 +51,10 @@ import org.apache.kafka.common.resource.ResourceType;
 
 /** Authorizes the APIs that list, create, change and delete topics. */
 public final class TopicPermissions {
+  /** The ACLs on a deleted topic's name may have been given for a later topic of that name. */
+  private static final String ONLY_FOR_OPERATORS =
+      "Undeleting or purging a topic needs Alter on the cluster.";
+
   private TopicPermissions() {}
 
   /**
@@ -229,16 +235,29 @@ public final class TopicPermissions {
   }
 
   public static PermissionCheck<CreateTopicsRequestData, CreateTopicsResponseData> createTopics() {
-    return ItemList.keyed(CreateTopicsRequestData::topics, CreateTopicsResponseData::topics)
+    var topics = ItemList.keyed(CreateTopicsRequestData::topics, CreateTopicsResponseData::topics);
+    ItemRule<CreatableTopic> undeletable =
+        need(
+            AclOperation.ALTER,
+            ResourceType.CLUSTER,
+            topic ->
+                topic.configs().find(DeletedTopic.UNDELETE) == null ? null : Resource.CLUSTER_NAME);
+    return topics
         .rejectWith(
             need(AclOperation.CREATE, ResourceType.TOPIC, CreatableTopic::name),
-            (topic, error) ->
-                new CreatableTopicResult()
-                    .setName(topic.name())
-                    .setErrorCode(error.code())
-                    .setErrorMessage("Authorization failed."))
+            (topic, error) -> notCreated(topic, error, "Authorization failed."))
         .unlessOnCluster(AclOperation.CREATE)
+        .then(
+            topics.rejectWith(
+                undeletable, (topic, error) -> notCreated(topic, error, ONLY_FOR_OPERATORS)))
         .then(PermissionCheck.hiding(TopicPermissions::hideSettings));
+  }
+
+  private static CreatableTopicResult notCreated(CreatableTopic topic, Errors error, String why) {
+    return new CreatableTopicResult()
+        .setName(topic.name())
+        .setErrorCode(error.code())
+        .setErrorMessage(why);
   }
 
   private static void hideSettings(Access access, CreateTopicsResponseData response) {
@@ -287,7 +306,19 @@ public final class TopicPermissions {
         .then(
             ItemList.keyed(DeleteTopicsRequestData::topicNames, DeleteTopicsResponseData::responses)
                 .rejectWith(deletableName, TopicPermissions::rejected))
-        .unlessOnCluster(AclOperation.DELETE);
+        .unlessOnCluster(AclOperation.DELETE)
+        .then(TopicPermissions::purge);
+  }
+
+  private static CompletionStage<DeleteTopicsResponseData> purge(
+      Access access,
+      DeleteTopicsRequestData request,
+      Function<DeleteTopicsRequestData, CompletionStage<DeleteTopicsResponseData>> handler) {
+    if (TaggedField.PURGE.isIn(request)
+        && !access.allows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME)) {
+      throw Errors.CLUSTER_AUTHORIZATION_FAILED.exception(ONLY_FOR_OPERATORS);
+    }
+    return handler.apply(request);
   }
 
   private static DeletableTopicResult rejected(String name, Errors error) {

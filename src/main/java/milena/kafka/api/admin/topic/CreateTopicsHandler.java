@@ -19,6 +19,7 @@ import milena.kafka.api.RequestContext;
 import milena.kafka.api.admin.config.ConfigDescriptions;
 import milena.kafka.api.admin.config.ConfigDescriptions.Described;
 import milena.metadata.CreatedTopic;
+import milena.metadata.DeletedTopic;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.NewTopic;
@@ -39,7 +40,8 @@ record CreateTopicsHandler(
     ImageSource images,
     EffectiveSettings settings,
     TopicReadiness readiness,
-    MutationAdmission admission)
+    MutationAdmission admission,
+    boolean undeletes)
     implements ApiHandler<CreateTopicsRequestData> {
   private static final int THROTTLED_SINCE_VERSION = 6;
 
@@ -99,7 +101,7 @@ record CreateTopicsHandler(
   }
 
   /** Topics that are rejected without asking the controller. */
-  private static Map<String, Outcome> rejected(CreateTopicsRequestData request) {
+  private Map<String, Outcome> rejected(CreateTopicsRequestData request) {
     Map<String, Outcome> rejected = new LinkedHashMap<>();
     Set<String> names = new HashSet<>();
     for (CreatableTopic topic : request.topics()) {
@@ -111,6 +113,11 @@ record CreateTopicsHandler(
             Outcome.of(
                 Errors.INVALID_REQUEST,
                 "Creation of internal topic " + topic.name() + " is prohibited."));
+      } else if (!undeletes && topic.configs().find(DeletedTopic.UNDELETE) != null) {
+        rejected.put(
+            topic.name(),
+            Outcome.of(
+                Errors.INVALID_CONFIG, "Unknown topic config name: " + DeletedTopic.UNDELETE));
       }
     }
     return rejected;

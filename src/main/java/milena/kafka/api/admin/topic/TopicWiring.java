@@ -54,7 +54,7 @@ public final class TopicWiring {
             ApiSpec.DESCRIBE_TOPIC_PARTITIONS,
             new DescribeTopicPartitionsHandler(images, settings),
             () -> TopicPermissions.describeTopicPartitions(images)),
-        Api.of(ApiSpec.CREATE_TOPICS, createTopics(parts), TopicPermissions::createTopics)
+        Api.of(ApiSpec.CREATE_TOPICS, createTopics(parts, true), TopicPermissions::createTopics)
             .logged(TopicChanges::created),
         Api.of(
                 ApiSpec.DELETE_TOPICS,
@@ -77,14 +77,23 @@ public final class TopicWiring {
             .logged(TopicChanges::elected));
   }
 
-  /** CreateTopics, also for topics that other APIs create in a client's name. */
+  /**
+   * CreateTopics for topics that other APIs create in a client's name. It undeletes none, because
+   * those APIs check only the permission to create.
+   */
   public static ApiHandler<CreateTopicsRequestData> createTopics(ApiParts parts) {
+    return createTopics(parts, false);
+  }
+
+  private static ApiHandler<CreateTopicsRequestData> createTopics(
+      ApiParts parts, boolean undeletes) {
     return new CreateTopicsHandler(
         parts.controller(),
         parts.images(),
         parts.settings(),
         readiness(parts),
-        new MutationAdmission(parts.controller()));
+        new MutationAdmission(parts.controller()),
+        undeletes);
   }
 
   /** Waits until new topics can be used. */
