@@ -126,7 +126,7 @@ public class PowerLossTest extends JUnitSuite {
       check(steps(JOURNALED, seeds.seed() + i), 120);
     }
     check(steps(DELETED, 0), 40);
-    check(steps(COMMITTED, 0), 40);
+    check(steps(COMMITTED, 0), 60);
   }
 
   @Test

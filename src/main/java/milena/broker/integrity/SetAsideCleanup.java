@@ -5,9 +5,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionRegistry;
 import milena.broker.partition.PartitionView;
@@ -45,9 +47,23 @@ final class SetAsideCleanup {
   /** The files don't change, so each is read once. */
   private final Map<Kept, List<StrayBatches>> contents = new HashMap<>();
 
+  /** The topics with set-aside records that were not deleted yet at the last run. */
+  private final Set<Uuid> liveTopics = new HashSet<>();
+
   SetAsideCleanup(PartitionRegistry registry, ReplicaDirectory directory) {
     this.registry = registry;
     this.directory = directory;
+  }
+
+  /** Whether a grace period has ended since the last run. A purge waits for the next one. */
+  boolean isDue(ClusterImage image) {
+    return liveTopics.stream().anyMatch(id -> isGone(image, id));
+  }
+
+  private static boolean isGone(ClusterImage image, Uuid topicId) {
+    return image.removals().hasTopic(topicId)
+        && image.topic(topicId) == null
+        && !DeletedTopic.keepsFiles(image, topicId);
   }
 
   /**
@@ -57,12 +73,16 @@ final class SetAsideCleanup {
   List<Path> run(ClusterImage image, long nowMs) {
     Optional<VerifiedImage> verified = VerifiedImage.of(image);
     List<Path> overdue = new ArrayList<>();
+    liveTopics.clear();
     try {
       List<Kept> all = directory.isOnline() ? TruncatedRecords.in(directory.path()) : List.of();
       contents.keySet().retainAll(all);
       for (Kept kept : all) {
         boolean isOld = nowMs - kept.sinceMs() > MIN_AGE_MS;
-        if (isOld && verified.isPresent() && eraseIfDeleted(verified.get(), kept)) {
+        if (!isGone(image, kept.id().topicId())) {
+          liveTopics.add(kept.id().topicId());
+        }
+        if (verified.isPresent() && eraseIfDeleted(verified.get(), kept)) {
           continue;
         }
         if (isSuperseded(kept, isOld)) {
@@ -81,10 +101,7 @@ final class SetAsideCleanup {
   }
 
   private boolean eraseIfDeleted(VerifiedImage verified, Kept kept) throws IOException {
-    ClusterImage image = verified.image();
-    Uuid topicId = kept.id().topicId();
-    boolean isDeleted =
-        image.removals().hasTopic(topicId) && DeletedTopic.find(image, topicId).isEmpty();
+    boolean isDeleted = isGone(verified.image(), kept.id().topicId());
     if (isDeleted) {
       LOG.info("Deleting {}: its topic was deleted.", kept.directory());
       directory.erase(kept.directory());

@@ -65,7 +65,8 @@ public final class StorageWatch {
       unopened = leaders.check(image);
     }
     unopened.ifPresent(problem -> now.put("unopened", problem));
-    if (round++ % ROUNDS_PER_CLEANUP == 0) {
+    if (round++ % ROUNDS_PER_CLEANUP == 0
+        || cleanups.stream().anyMatch(each -> each.isDue(image))) {
       overdue = cleanups.stream().flatMap(each -> each.run(image, nowMs).stream()).toList();
     }
     if (!overdue.isEmpty()) {

@@ -58,12 +58,22 @@ public final class DirectoryTasks {
     space.renewBallast();
     host.onDisk(directory, this::eraseDeletedSegments);
     host.onDisk(directory, this::eraseDeletedTopics);
+    wipeJournalOfDeletedTopics();
     if (space.isFull() && runs++ % RUNS_PER_RETENTION == 0) {
       for (PartitionHandle handle : host.registry().all()) {
         if (handle.directory() == directory) {
           handle.replica().tell(PartitionReplica.Tick.RETENTION);
         }
       }
+    }
+  }
+
+  /** A wipe needs no permit, because it first fsyncs the segments that depend on the journal. */
+  private void wipeJournalOfDeletedTopics() {
+    ClusterImage image = host.replication().cluster();
+    if (directory.journaledTopics.stream()
+        .anyMatch(id -> image.topic(id) == null && !DeletedTopic.keepsFiles(image, id))) {
+      directory.groupCommit().ifPresent(journal -> journal.tell(new GroupCommit.Wipe()));
     }
   }
 

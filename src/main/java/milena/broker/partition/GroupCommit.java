@@ -2,11 +2,14 @@ package milena.broker.partition;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import milena.log.journal.FlushJournal;
 import milena.log.journal.JournalCheckpoint;
+import milena.log.journal.JournalWipe;
 import milena.log.journal.JournalWrite;
+import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,12 +23,17 @@ public final class GroupCommit {
 
   public sealed interface Command {}
 
-  record Write(JournalWrite write, Recipient<PartitionReplica.Command> replica)
+  record Write(JournalWrite write, Uuid topicId, Recipient<PartitionReplica.Command> replica)
       implements Command {}
+
+  /** Removes all records so far from the journal, while commits go on. */
+  record Wipe() implements Command {}
 
   private enum Step implements Command {
     COMMIT,
-    CHECKPOINTED
+    CHECKPOINTED,
+    WIPED,
+    NOT_WIPED
   }
 
   private final ReplicaHost host;
@@ -34,6 +42,12 @@ public final class GroupCommit {
   private final Recipient<Command> self;
   private final List<Write> waiting = new ArrayList<>();
   private boolean isFailing;
+
+  /** The topics with entries from after the start of the last wipe. */
+  private final Set<Uuid> topics = new HashSet<>();
+
+  /** The topics with entries that the running wipe removes. */
+  private final Set<Uuid> wipedTopics = new HashSet<>();
 
   /** The journal's size in the promise. */
   private long recordedBytes;
@@ -54,16 +68,50 @@ public final class GroupCommit {
       waiting.add(write);
     } else if (message == Step.COMMIT) {
       commit();
+    } else if (message == Step.NOT_WIPED) {
+      journal.onCheckpointed(); // the next request for a wipe tries again
     } else {
-      journal.onCheckpointed();
+      if (message == Step.CHECKPOINTED) {
+        journal.onCheckpointed();
+      } else if (message == Step.WIPED) {
+        journal.onWiped();
+      } else if (!journal.isWiping()) {
+        journal.startWipe();
+        wipedTopics.addAll(topics);
+        topics.clear();
+      }
+      continueWipe();
     }
+  }
+
+  private void continueWipe() {
+    journal.continueWipe(this::checkpoint, this::wipe);
+    if (!journal.isWiping()) {
+      wipedTopics.removeAll(topics);
+      directory.journaledTopics.removeAll(wipedTopics);
+      wipedTopics.clear();
+    }
+  }
+
+  private void wipe(JournalWipe wipe) {
+    host.blocking(directory)
+        .execute(
+            () -> {
+              boolean isDone = directory.isOnline() && host.onDisk(directory, () -> wipe.run());
+              self.tell(isDone ? Step.WIPED : Step.NOT_WIPED);
+            });
   }
 
   private void commit() {
     List<JournalWrite> writes = waiting.stream().map(Write::write).toList();
     int count = FlushJournal.fitting(writes);
-    Set<JournalWrite> durable = directory.isOnline() ? store(writes.subList(0, count)) : Set.of();
     List<Write> done = waiting.subList(0, count);
+    for (Write each : done) {
+      if (topics.add(each.topicId)) {
+        directory.journaledTopics.add(each.topicId);
+      }
+    }
+    Set<JournalWrite> durable = directory.isOnline() ? store(writes.subList(0, count)) : Set.of();
     done.forEach(
         each ->
             each.replica.tell(

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -56,6 +59,10 @@ public final class ReplicaDirectory {
   public static final Uuid UNKNOWN = Uuid.ZERO_UUID;
 
   final FsyncPromise fsyncPromise = new FsyncPromise(this);
+
+  /** The topics of which the journal may have records. The {@link GroupCommit} maintains it. */
+  final Set<Uuid> journaledTopics = ConcurrentHashMap.newKeySet();
+
   private final LogDirectory files;
   private final DeletedReplicas deleted;
   private final Uuid id;
@@ -165,6 +172,32 @@ public final class ReplicaDirectory {
 
   public DeletedReplicas deleted() {
     return deleted;
+  }
+
+  /**
+   * The topics with records outside their replicas' directories, which the broker erases after the
+   * topic's grace period. Blocks.
+   */
+  public Set<Uuid> topicsWithRemains() throws IOException {
+    Set<Uuid> topics = new HashSet<>(journaledTopics);
+    topics.addAll(deleted.topicsBeingErased());
+    TruncatedRecords.in(path()).forEach(kept -> topics.add(kept.id().topicId()));
+    return topics;
+  }
+
+  /**
+   * Adds the files with records that only an operator deletes. Blocks.
+   *
+   * @param byTopic has those that may belong to any topic under ZERO_UUID
+   */
+  public void addLeftovers(Map<Uuid, List<String>> byTopic) throws IOException {
+    for (Path journal : JournalReplay.keptFilesIn(path())) {
+      byTopic.computeIfAbsent(Uuid.ZERO_UUID, any -> new ArrayList<>()).add(journal.toString());
+    }
+    for (Path stray : strays()) {
+      Uuid topicId = Objects.requireNonNullElse(LogFiles.readTopicId(stray), Uuid.ZERO_UUID);
+      byTopic.computeIfAbsent(topicId, id -> new ArrayList<>()).add(stray.toString());
+    }
   }
 
   /** Hands deleted segments to the {@link DirectoryTasks}, which may need their space early. */

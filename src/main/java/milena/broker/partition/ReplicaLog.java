@@ -464,7 +464,9 @@ final class ReplicaLog {
     } else if (journalWrite == null) {
       journalWrite = log.startJournalWrite().orElse(null);
       if (journalWrite != null) {
-        groupCommit.get().tell(new GroupCommit.Write(journalWrite, handle.replica()));
+        groupCommit
+            .get()
+            .tell(new GroupCommit.Write(journalWrite, log.topicId(), handle.replica()));
         timers.flush(Math.min(JOURNALED_FLUSH_MS, log.config().flush().ms()));
       } else if (flush == null) {
         log.joinJournal(host.nonces()::nextLong);

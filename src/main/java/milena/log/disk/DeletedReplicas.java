@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +38,7 @@ public final class DeletedReplicas {
   private final LogDirectory directory;
   private final Map<TopicIdPartition, PartitionDirectory> kept = new ConcurrentHashMap<>();
   private final Map<TopicIdPartition, PartitionDirectory> claimed = new ConcurrentHashMap<>();
+  private final Set<TopicIdPartition> erasing = ConcurrentHashMap.newKeySet();
 
   public DeletedReplicas(LogDirectory directory) {
     this.directory = directory;
@@ -137,11 +139,18 @@ public final class DeletedReplicas {
    * @return the name of the replica that was deleted
    */
   public Optional<TopicPartition> erase(TopicIdPartition id) throws IOException {
+    erasing.add(id);
     PartitionDirectory found = take(id).orElse(null);
     if (found != null) {
       directory.erase(directory.mark(found.path(), found.name(), LogDirectory.DELETE));
     }
+    erasing.remove(id);
     return Optional.ofNullable(found).map(PartitionDirectory::name);
+  }
+
+  /** The topics with a replica whose {@link #erase} is running or has failed. */
+  public List<Uuid> topicsBeingErased() {
+    return erasing.stream().map(TopicIdPartition::topicId).toList();
   }
 
   /** Hands a replica's directory to the caller, unless it is claimed or gone. */

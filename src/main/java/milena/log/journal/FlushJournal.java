@@ -33,6 +33,11 @@ public final class FlushJournal {
   private final int fileBytes;
   private final int[] allocatedBytes = new int[2];
 
+  /** How far each file may have entries, also of its earlier uses. */
+  private final int[] usedBytes = new int[2];
+
+  private final boolean[] awaitsWipe = new boolean[2];
+
   private ByteBuffer buffer = ByteBuffer.allocate(0);
 
   private int current;
@@ -82,17 +87,13 @@ public final class FlushJournal {
       return copied;
     }
     if (position + buffer.limit() > fileBytes && isOtherFree) {
-      JournalCheckpoint checkpoint = new JournalCheckpoint(directory, marks);
-      marks = new LinkedHashSet<>();
-      current = 1 - current;
-      position = 0;
-      isOtherFree = false;
-      checkpoints.accept(checkpoint);
+      checkpoints.accept(switchFiles());
     }
     int end = position + buffer.limit();
     if (end > fileBytes || end > allocatedBytes[current] && !grow(end)) {
       return Set.of();
     }
+    usedBytes[current] = Math.max(usedBytes[current], end);
     // An open file would save a hundredth of the time, and need closing.
     try (FileChannel file =
         FileChannel.open(filesIn(directory).get(current), StandardOpenOption.WRITE)) {
@@ -104,7 +105,48 @@ public final class FlushJournal {
     return copied;
   }
 
+  private JournalCheckpoint switchFiles() {
+    JournalCheckpoint checkpoint = new JournalCheckpoint(directory, marks);
+    marks = new LinkedHashSet<>();
+    current = 1 - current;
+    position = 0;
+    isOtherFree = false;
+    return checkpoint;
+  }
+
+  /** The file that takes no commits may be overwritten. */
   public void onCheckpointed() {
+    isOtherFree = true;
+  }
+
+  /** Marks all entries so far for removal by {@link #continueWipe}. */
+  public void startWipe() {
+    awaitsWipe[0] = usedBytes[0] > 0;
+    awaitsWipe[1] = usedBytes[1] > 0;
+  }
+
+  public boolean isWiping() {
+    return awaitsWipe[0] || awaitsWipe[1];
+  }
+
+  /**
+   * Hands out the next step of a wipe, unless one is running. Commits go on in the other file.
+   *
+   * @param wipes takes the work that must precede {@link #onWiped}
+   */
+  public void continueWipe(Consumer<JournalCheckpoint> checkpoints, Consumer<JournalWipe> wipes) {
+    int other = 1 - current;
+    if (isOtherFree && awaitsWipe[other]) {
+      isOtherFree = false;
+      wipes.accept(new JournalWipe(filesIn(directory).get(other), usedBytes[other]));
+    } else if (isOtherFree && awaitsWipe[current]) {
+      checkpoints.accept(switchFiles());
+    }
+  }
+
+  public void onWiped() {
+    usedBytes[1 - current] = 0;
+    awaitsWipe[1 - current] = false;
     isOtherFree = true;
   }
 

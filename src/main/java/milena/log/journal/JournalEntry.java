@@ -41,6 +41,13 @@ record JournalEntry(long token, int position, ByteBuffer bytes) {
     into.position(into.position() + entry.limit());
   }
 
+  /** An entry of no segment, with which a wiped file starts. It fits into one sector. */
+  static ByteBuffer filler() {
+    ByteBuffer entry = ByteBuffer.allocate(HEADER_BYTES + 1);
+    entry.putInt(0).put(VERSION).putLong(0).putInt(0).putInt(1).rewind();
+    return entry.putInt(0, crcOf(entry));
+  }
+
   /**
    * Finds all intact entries. Those from an earlier use of the file are still true, or revoked.
    *
@@ -65,12 +72,12 @@ record JournalEntry(long token, int position, ByteBuffer bytes) {
 
   /**
    * Whether the file starts with an entry, and has only entries and zeros. A power loss may have
-   * torn the last entry.
+   * torn the last entry, or interrupted a {@link JournalWipe}.
    *
    * @param mayBeReused whether it may have the rest of an entry that was overwritten
    */
   static boolean isWellFormed(ByteBuffer file, boolean mayBeReused) {
-    if (mayBeReused || !isIntactAt(file, 0)) {
+    if (mayBeReused || !isIntactAt(file, 0) || file.slice(0, HEADER_BYTES + 1).equals(filler())) {
       return isIntactAt(file, 0);
     }
     int at = 0;

@@ -105,6 +105,15 @@ public final class JournalReplay {
     return isComplete && conflicts.isEmpty() ? OptionalLong.of(sizeBytes) : OptionalLong.empty();
   }
 
+  /** The files that a replay has renamed. They may have records of any topic. */
+  public static List<Path> keptFilesIn(Path directory) throws IOException {
+    return LogFiles.namesIn(directory).stream()
+        .filter(name -> name.matches("milena\\.journal\\.[01]\\.(torn|unused\\d+)"))
+        .sorted()
+        .map(directory::resolve)
+        .toList();
+  }
+
   /** No power loss shortens or wipes a journal. A missing one may have been replayed already. */
   private static boolean hasLostPromisedPart(Path directory, long usableBytes) throws IOException {
     return Files.exists(FlushJournal.filesIn(directory).get(0))

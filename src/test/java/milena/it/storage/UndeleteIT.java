@@ -1,10 +1,17 @@
 package milena.it.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +19,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
 import milena.log.disk.LogFiles;
 import milena.metadata.DeletedTopic;
+import milena.testing.FileTrees;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -28,6 +36,8 @@ import org.scalatestplus.junit.JUnitSuite;
 /** A deleted topic comes back with its records, or the command says why it can't. */
 @Category(Slow.class)
 public class UndeleteIT extends JUnitSuite {
+  private static final String SECRET = "4111-1111-1111-1111";
+
   @Rule public final TemporaryFolder folder = new TemporaryFolder();
   private OperatedCluster cluster;
 
@@ -134,11 +144,79 @@ public class UndeleteIT extends JUnitSuite {
   }
 
   @Test
-  public void theFilesGoAfterTheGracePeriod() throws Exception {
+  public void noFileHasTheRecordsAfterTheGracePeriod() throws Exception {
     start(MilenaCluster.builder().nodes(1).config("milena.deleted.topics.ms", "1"), 1);
+    journalSecrets();
     delete(1);
-    Await.until("the files are erased", () -> cluster.deleted(1).isEmpty());
+    Await.until(
+        "the records are erased",
+        () -> cluster.deleted(1).isEmpty() && filesWith(SECRET).isEmpty());
     assertFails("topics undelete t", "No deleted topic named 't'");
+  }
+
+  @Test
+  public void noFileHasTheRecordsOfAPurgedTopic() throws Exception {
+    start(MilenaCluster.builder().nodes(1), 1);
+    cluster.create("neighbour", List.of(1), Map.of("flush.messages", "1"));
+    cluster.write("neighbour", "a", "b", "c");
+    journalSecrets();
+    Path log = folder.getRoot().toPath().resolve("1/t-0");
+    FileTrees.copy(log, log.resolveSibling("t-0." + System.currentTimeMillis() + "-truncated"));
+    cluster.nodes.killNode(1);
+    cluster.nodes.startNode(1);
+    journalSecrets();
+    delete(1);
+
+    cluster.run("topics purge t").succeeded();
+
+    assertEquals(List.of(), filesWith(SECRET));
+    cluster.write("neighbour", "d", "e");
+    cluster.nodes.killNode(1);
+    cluster.nodes.startNode(1);
+    assertEquals(List.of("a", "b", "c", "d", "e"), cluster.readUpTo("neighbour", "e"));
+    cluster.awaitHealth("All is well");
+
+    // Nothing says whose records such a file has.
+    Path torn = Files.createFile(log.resolveSibling("milena.journal.0.torn"));
+    cluster.run("topics delete neighbour").succeeded();
+    assertFails("topics purge neighbour", torn + " on broker 1");
+  }
+
+  private void journalSecrets() throws Exception {
+    cluster.run("configs set topic t flush.messages=1").succeeded();
+    Await.until(
+        "the journal has a record",
+        () -> {
+          cluster.write("t", SECRET);
+          return filesWith(SECRET).contains("milena.journal.0");
+        });
+  }
+
+  private List<String> filesWith(String text) throws IOException {
+    List<String> names = new ArrayList<>();
+    Files.walkFileTree(
+        folder.getRoot().toPath(),
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            try {
+              // Closing a lock file would release this process's lock.
+              if (attributes.size() > 0 && Files.readString(file, ISO_8859_1).contains(text)) {
+                names.add(file.getFileName().toString());
+              }
+            } catch (NoSuchFileException replaced) {
+              // The node is running.
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException replaced) {
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return names;
   }
 
   private void start(MilenaCluster.Builder plan, Integer... replicas) throws Exception {

@@ -78,6 +78,12 @@ record DeletedTopicSurvey(List<DeletedTopicStatus> statuses) {
     return about(topic).anyMatch(DeletedTopicStatus::hasFiles);
   }
 
+  List<String> leftovers(DeletedTopicStatus topic) {
+    return about(topic)
+        .flatMap(each -> Stream.ofNullable(each.leftovers()).flatMap(List::stream))
+        .toList();
+  }
+
   private Stream<DeletedTopicStatus> about(DeletedTopicStatus topic) {
     return statuses.stream().filter(each -> each.id().equals(topic.id()));
   }

@@ -50,8 +50,8 @@ final class PurgeCommand extends ClientCommand {
   protected void run() throws IOException {
     Collection<Node> brokers = await(admin().describeCluster().nodes());
     try (DirectBrokerClient client = new DirectBrokerClient(cluster.properties())) {
-      List<DeletedTopicStatus> topics =
-          DeletedTopicSurvey.require(client, brokers).matching(name, id);
+      DeletedTopicSurvey survey = DeletedTopicSurvey.require(client, brokers);
+      List<DeletedTopicStatus> topics = survey.matching(name, id);
       if (topics.isEmpty()) {
         throw new CommandFailure("No deleted topic named '" + name + "' is in its grace period.");
       }
@@ -69,6 +69,12 @@ final class PurgeCommand extends ClientCommand {
               "The grace period has ended, but a broker still has files. See 'milena cluster health'.");
         }
         timer.sleep(POLL_MS);
+      }
+      List<String> leftovers = survey.leftovers(topic);
+      if (!leftovers.isEmpty()) {
+        throw new CommandFailure(
+            "The brokers have erased the replicas of %s, but these files may still have its records: %s. A broker keeps such files after a fault. Delete them when you no longer need them."
+                .formatted(name, String.join(", ", leftovers)));
       }
       String remote =
           topic.tiered()

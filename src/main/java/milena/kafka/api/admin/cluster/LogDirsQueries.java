@@ -5,13 +5,18 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import milena.broker.partition.ReplicaDirectory;
 import milena.common.Problem;
 import milena.common.Problems;
 import milena.common.TaggedField;
@@ -21,6 +26,7 @@ import milena.kafka.api.RequestContext;
 import milena.log.disk.DiskEncryption;
 import milena.metadata.ImageSource;
 import milena.metadata.keys.KeyStatus;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -102,8 +108,27 @@ public record LogDirsQueries(
   private List<DeletedTopicStatus> deletedTopics() {
     Set<TopicIdPartition> onDisk = new HashSet<>();
     directories.registry().all().forEach(replica -> onDisk.add(replica.id()));
-    directories.directories().forEach(each -> onDisk.addAll(each.deleted().onDisk()));
-    return DeletedTopicStatus.all(images.current(), problems.nodeId(), onDisk);
+    Set<Uuid> withRemains = new HashSet<>();
+    Map<Uuid, List<String>> leftovers = new HashMap<>();
+    for (ReplicaDirectory each : directories.directories()) {
+      onDisk.addAll(each.deleted().onDisk());
+      try {
+        withRemains.addAll(each.topicsWithRemains());
+        each.addLeftovers(leftovers);
+      } catch (IOException e) {
+        leftovers.computeIfAbsent(Uuid.ZERO_UUID, any -> new ArrayList<>()).add(each.toString());
+      }
+    }
+    return DeletedTopicStatus.all(
+        images.current(),
+        problems.nodeId(),
+        onDisk,
+        withRemains,
+        id ->
+            Stream.of(id, Uuid.ZERO_UUID)
+                .flatMap(topic -> leftovers.getOrDefault(topic, List.of()).stream())
+                .map(path -> path + " on broker " + problems.nodeId())
+                .toList());
   }
 
   private static byte[] toJson(Object value) {
