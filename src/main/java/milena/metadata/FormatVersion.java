@@ -41,17 +41,17 @@ public final class FormatVersion {
    */
   public static final int WITH_DEGRADATION = 11;
 
-  /** The latest version that release 0.6 reads. Nodes that read less can't run beside this one. */
-  public static final int OF_PREVIOUS_RELEASE = 11;
-
   /** Added leaders that send a {@link Leadership} on request, but no events. */
   public static final int WITH_HANDOVERS = 12;
 
   /** Added delayed topics, in the same release. */
   public static final int WITH_DELAYS = 12;
 
-  /** The latest version that this release reads. */
-  public static final int LATEST = 12;
+  /** The latest version that release 0.7 reads. Nodes that read less can't run beside this one. */
+  public static final int OF_PREVIOUS_RELEASE = 12;
+
+  /** The latest version that this release reads. It adds no events, and shows release 0.8. */
+  public static final int LATEST = 13;
 
   private FormatVersion() {}
 

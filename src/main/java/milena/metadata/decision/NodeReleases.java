@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Errors;
  * {@link HiddenConfig#nodeVersion}.
  */
 public final class NodeReleases {
-  private static final String PREVIOUS_RELEASE = "0.6";
+  private static final String PREVIOUS_RELEASE = "0.7";
 
   /** The only error at which a starting node of any release stops, and prints the message. */
   private static final Errors STOP = Errors.DUPLICATE_BROKER_REGISTRATION;

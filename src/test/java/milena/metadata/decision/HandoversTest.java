@@ -69,7 +69,7 @@ public class HandoversTest extends JUnitSuite {
   @Test
   public void aLeaderOfThePreviousReleaseIsReplacedAtOnce() {
     MemberNode old = new MemberNode(1, "host", 1, 10, true);
-    int version = FormatVersion.OF_PREVIOUS_RELEASE;
+    int version = FormatVersion.WITH_HANDOVERS - 1;
     image = Images.after(image, MembershipDecisions.announce(image, old, version, Claim.GRANTED));
     demote(1);
     wantedFrom(1);

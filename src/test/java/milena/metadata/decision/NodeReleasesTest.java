@@ -23,6 +23,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** Only neighbouring releases run in one cluster. */
 public class NodeReleasesTest extends JUnitSuite {
   private static final int OF_0_4 = 9;
+  private static final int OF_0_6 = 11;
   private static final MemberNode UPGRADED = new MemberNode(1, "host", 1, 11, false);
   private static final MemberNode OTHER = new MemberNode(2, "host", 2, 20, true);
 
@@ -46,12 +47,12 @@ public class NodeReleasesTest extends JUnitSuite {
 
   @Test
   public void aNodeThatMeetsAnOlderOneSaysWhichReleaseToInstallFirst() {
-    for (int version : List.of(0, FormatVersion.WITH_TIERING, OF_0_4)) {
+    for (int version : List.of(0, FormatVersion.WITH_TIERING, OF_0_4, OF_0_6)) {
       Outcome rejection = start(withOtherAt(version), true);
       assertEquals(Errors.DUPLICATE_BROKER_REGISTRATION, rejection.toError());
       assertTrue(
           rejection.message(),
-          rejection.message().contains("before 0.6: 2. Install 0.6 on all nodes first"));
+          rejection.message().contains("before 0.7: 2. Install 0.7 on all nodes first"));
     }
   }
 
@@ -67,8 +68,8 @@ public class NodeReleasesTest extends JUnitSuite {
   @Test
   public void anOlderNodeCannotJoinButOneThatWasThereFirstKeepsRunning() {
     Outcome rejection =
-        NodeReleases.checkAnnouncement(Images.brokers(2), OTHER, OF_0_4, node -> true);
-    assertTrue(rejection.message(), rejection.message().contains("Install 0.6 or later"));
+        NodeReleases.checkAnnouncement(Images.brokers(2), OTHER, OF_0_6, node -> true);
+    assertTrue(rejection.message(), rejection.message().contains("Install 0.7 or later"));
     assertTrue(
         NodeReleases.checkAnnouncement(withOtherAt(OF_0_4), OTHER, OF_0_4, node -> true).ok());
   }
@@ -76,7 +77,7 @@ public class NodeReleasesTest extends JUnitSuite {
   @Test
   public void aDelayNeverMeetsANodeThatIgnoresIt() {
     Map<String, String> delay = Map.of(DeliveryDelay.SETTING, "1000");
-    ClusterImage mixed = withOtherAt(FormatVersion.OF_PREVIOUS_RELEASE);
+    ClusterImage mixed = withOtherAt(OF_0_6);
     ClusterImage stopped =
         Images.after(mixed, MembershipDecisions.gone(mixed, OTHER.id(), OTHER.uid()));
     for (ClusterImage image : List.of(mixed, stopped)) {
@@ -97,9 +98,7 @@ public class NodeReleasesTest extends JUnitSuite {
             .apply(
                 new ClusterEvent.ConfigsReplaced(
                     new ConfigResource(ConfigResource.Type.TOPIC, "t"), delay));
-    Outcome downgrade =
-        NodeReleases.checkAnnouncement(
-            delayed, UPGRADED, FormatVersion.OF_PREVIOUS_RELEASE, node -> false);
+    Outcome downgrade = NodeReleases.checkAnnouncement(delayed, UPGRADED, OF_0_6, node -> false);
     assertTrue(downgrade.message(), downgrade.message().contains("waiting records of t early"));
     assertTrue(start(delayed, false).ok());
   }
