@@ -6,6 +6,7 @@ import static milena.cli.client.Results.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,9 @@ public final class BackupCommand extends ClientCommand {
       })
   private Optional<String> keyName = Optional.empty();
 
+  @Option(names = "--plaintext", description = "Copies encrypted topics without encryption.")
+  private boolean allowsPlaintext;
+
   @Mixin private KeyOptions keys;
   @Mixin private Confirmation confirmation;
 
@@ -85,6 +89,9 @@ public final class BackupCommand extends ClientCommand {
   protected void run() {
     if (keyName.isEmpty() && keys.isGiven()) {
       throw new UsageError("Specify with --key which key in the file encrypts the backup.");
+    }
+    if (keyName.isPresent() && allowsPlaintext) {
+      throw new UsageError("Give either --key or --plaintext.");
     }
     Optional<EncryptionKey> key = keyName.map(keys::key);
     long nowMs = System.currentTimeMillis();
@@ -95,11 +102,12 @@ public final class BackupCommand extends ClientCommand {
       // Committed offsets are read first, so that the backup has the records they point to.
       Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(admin);
       BackupMetadata metadata = BackupMetadata.read(admin, controller, keyName, this::warn, nowMs);
+      BackupKey backupKey = backupKey(key, metadata.keyNames());
       requireBackupOrEmpty();
       PrivateDirectory.create(directory);
       try (BackupDirectory backup = BackupDirectory.open(directory)) {
         requireSameClusterAndEncryption(backup, metadata.image());
-        replace(backup, metadata, positions, backupKey(key, metadata.keyNames()), nowMs);
+        replace(backup, metadata, positions, backupKey, nowMs);
       }
     } catch (LogDirectory.InUseException e) {
       throw new CommandFailure("Another command is using " + directory + ".");
@@ -206,29 +214,32 @@ public final class BackupCommand extends ClientCommand {
    */
   private BackupKey backupKey(Optional<EncryptionKey> key, SortedMap<String, String> keyNames) {
     if (key.isEmpty()) {
-      if (!keyNames.isEmpty()) {
-        warn(
-            ("These topics are encrypted, but their copy is not: %s. Encrypt it with"
-                    + " --key NAME --key-file FILE.")
-                .formatted(String.join(", ", keyNames.keySet())));
+      if (!keyNames.isEmpty() && !allowsPlaintext) {
+        throw new CommandFailure(
+            "These topics are encrypted, but their copy would not be: %s. Nothing was written. Encrypt the backup with --key NAME --key-file FILE, or add --plaintext."
+                .formatted(Amounts.firstOf(keyNames.keySet())));
       }
       return new BackupKey(key, Map.of());
     }
     Map<String, List<String>> topicsByKey =
         keyNames.keySet().stream().collect(Collectors.groupingBy(keyNames::get));
     Map<String, EncryptionKey> byTopic = new HashMap<>();
+    List<String> missing = new ArrayList<>();
     topicsByKey.forEach(
         (name, topics) -> {
           try {
             EncryptionKey own = keys.key(name);
             topics.forEach(topic -> byTopic.put(topic, own));
           } catch (CommandFailure e) {
-            warn(
-                "%s So the key %s encrypts the copy of these topics, and erasing %s won't reach it: %s."
+            missing.add(
+                "%s So the key %s would encrypt the copy of these topics, and erasing %s wouldn't reach it: %s."
                     .formatted(
                         e.getMessage(), keyName.orElseThrow(), name, String.join(", ", topics)));
           }
         });
+    if (!missing.isEmpty()) {
+      confirmation.require(String.join(" ", missing), "yes");
+    }
     return new BackupKey(key, byTopic);
   }
 

@@ -120,6 +120,7 @@ public final class Restore {
       requireEmpty(directories);
       RestoredBackup restored =
           RestoredBackup.of(backup, config, operator.keepsExpired(), System.currentTimeMillis());
+      restored.exposure().ifPresent(operator.confirmation());
       begin(directories, restored.image());
       write(directories, restored.image(), backup.logs());
       new RestoredSchemas(restored.image(), System.currentTimeMillis())
@@ -127,6 +128,7 @@ public final class Restore {
       FoundingLog.moveIntoPlace(unfinished);
       FoundingLog.cleanUp(unfinished);
       restored.report().forEach(operator.report());
+      restored.exposure().ifPresent(text -> operator.report().accept("Warning: " + text));
       return restored.image();
     } catch (StartFailure e) {
       throw StartFailures.because(e);

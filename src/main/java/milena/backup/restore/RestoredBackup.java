@@ -26,8 +26,9 @@ import org.apache.kafka.common.internals.Topic;
  * Builds the metadata of a cluster that is restored from a backup.
  *
  * @param report lines for the operator
+ * @param exposure says which encrypted topics come back without their own keys, if any do
  */
-public record RestoredBackup(ClusterImage image, List<String> report) {
+public record RestoredBackup(ClusterImage image, List<String> report, Optional<String> exposure) {
 
   /**
    * @param backup a complete one
@@ -69,15 +70,14 @@ public record RestoredBackup(ClusterImage image, List<String> report) {
       }
     }
     report.addAll(retention.lines());
-    if (!withoutOwnKey.isEmpty()) {
-      report.add(
-          "Warning: The restored records of these encrypted topics are %s: %s. Erasing %s won't erase them."
-              .formatted(
-                  backupKeyId.map(id -> "under the backup's key " + id).orElse("unencrypted"),
-                  String.join(", ", withoutOwnKey),
-                  backupKeyId.isPresent() ? "any other key, even the topic's own," : "a key"));
-    }
-    return new RestoredBackup(image, report);
+    String exposure =
+        "The restored records of these encrypted topics are %s: %s. Erasing %s doesn't erase them, and the restored cluster serves them even if that has happened."
+            .formatted(
+                backupKeyId.map(id -> "under the backup's key " + id).orElse("unencrypted"),
+                String.join(", ", withoutOwnKey),
+                backupKeyId.isPresent() ? "any other key, even the topic's own," : "a key");
+    return new RestoredBackup(
+        image, report, withoutOwnKey.isEmpty() ? Optional.empty() : Optional.of(exposure));
   }
 
   private static List<List<BackupSegment>> segments(

@@ -153,9 +153,20 @@ public class KeysIT extends JUnitSuite {
     try (MilenaNode node = MilenaNode.builder().configFile(old).start()) {
       String servers = node.bootstrapServers();
       write(servers, "cards");
-      StockTool plain = milena("backup", backup, "-b", servers);
-      plain.printed("Copied 1 new");
-      assertTrue(plain.errors(), plain.errors().contains("their copy is not: cards."));
+      StockTool rejected = milena("backup", backup, "-b", servers);
+      assertEquals(1, rejected.exitCode());
+      assertTrue(rejected.errors(), rejected.errors().contains("their copy would not be: cards."));
+      assertFalse(Files.exists(backup));
+      milena("backup", backup, "-b", servers, "--plaintext").printed("Copied 1 new");
+      String exposure =
+          milena(
+                  "restore",
+                  backup,
+                  "--config",
+                  config("exposed", KEY_FILE + "=" + keys, ENCRYPTION_KEY + "=shop-1"))
+              .errors();
+      assertTrue(exposure, exposure.contains("are unencrypted: cards."));
+      assertFalse(hasCard(root.resolve("exposed")));
       assertTrue(hasCard(backup));
       StockTool encrypted =
           milena("backup", backup, "-b", servers, "--key", "shop-1", "--key-file", keys);
@@ -163,7 +174,7 @@ public class KeysIT extends JUnitSuite {
       assertEquals("", encrypted.errors());
       milena("backup", backup, "-b", servers, "--key", "shop-1", "--config", old)
           .printed("Copied 0 new");
-      String rejection = milena("backup", backup, "-b", servers).errors();
+      String rejection = milena("backup", backup, "-b", servers, "--plaintext").errors();
       assertTrue(rejection, rejection.contains("has an encrypted copy"));
     }
     assertFalse(hasCard(backup) || hasCard(root.resolve("old")));

@@ -52,13 +52,15 @@ public class RepeatedBackupIT extends JUnitSuite {
       old.create("orders", Map.of());
       old.write("cards", List.of("card"));
       old.write("orders", orders.subList(0, 11));
-      old.run("backup", backup).printed("Copied 12 new");
+      old.run("backup", backup, "--plaintext").printed("Copied 12 new");
       old.write("orders", orders.subList(11, 12));
-      old.run("backup", backup).printed("Copied 2 new");
+      old.run("backup", backup, "--plaintext").printed("Copied 2 new");
       old.write("orders", List.of("too late"));
     }
     try (SingleNode old = SingleNode.start(config(root, "old"))) {
-      assertFails(old.run("backup", backup, "--timeout", 2), "Timed out while reading cards-0");
+      assertFails(
+          old.run("backup", backup, "--plaintext", "--timeout", 2),
+          "Timed out while reading cards-0");
     }
     milena("log", "verify", backup).printed("all valid");
     try (SingleNode restored = restore("new", KEY_FILE + keys)) {
@@ -148,13 +150,16 @@ public class RepeatedBackupIT extends JUnitSuite {
         old.write(customer, List.of("secret"));
       }
       old.run("configs", "set", "group", "workers", "share.auto.offset.reset=earliest").succeeded();
-      old.run("backup", backup, "--key", "backup", "--key-file", backupKeys).succeeded();
+      String rejection =
+          old.run("backup", backup, "--key", "backup", "--key-file", backupKeys).errors();
+      assertTrue(rejection, rejection.contains("erasing bob wouldn't reach it: bob."));
+      old.run("backup", backup, "--key", "backup", "--key-file", backupKeys, "--yes").succeeded();
     }
     Files.writeString(
         keys, Files.readString(keys).replace(TestKeys.base64(1), "erased " + TestKeys.key(1).id()));
     Path config =
         config(root, "new", KEY_FILE + keys, "log.retention.ms=1", "log.cleanup.policy=compact");
-    String report = milena("restore", backup, "--config", config).succeeded();
+    String report = milena("restore", backup, "--config", config, "--yes").succeeded();
     try (SingleNode restored = SingleNode.start(config)) {
       assertEquals(
           List.of("-1", "delete", "earliest", List.of(), List.of("secret")),
@@ -182,7 +187,7 @@ public class RepeatedBackupIT extends JUnitSuite {
 
   private SingleNode restore(String name, String... settings) throws Exception {
     Path config = config(root, name, settings);
-    milena("restore", backup, "--config", config).succeeded();
+    milena("restore", backup, "--config", config, "--yes").succeeded();
     return SingleNode.start(config);
   }
 

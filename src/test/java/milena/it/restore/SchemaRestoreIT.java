@@ -48,13 +48,13 @@ public class SchemaRestoreIT extends JUnitSuite {
       first.create("a", Map.of());
       ToolProcess.milena("{}", "produce", "a", "--encode", "-b", first.node().bootstrapServers())
           .succeeded();
-      first.run("backup", root.resolve("backup")).succeeded();
+      first.run("backup", root.resolve("backup"), "--plaintext").succeeded();
     }
 
     long backupMs = System.currentTimeMillis();
     Await.until("the backup is a second old", () -> System.currentTimeMillis() > backupMs + 1000);
     Path config = SingleNode.config(root, "second", tiered);
-    milena("restore", root.resolve("backup"), "--config", config).succeeded();
+    milena("restore", root.resolve("backup"), "--config", config, "--yes").succeeded();
     int idOfB;
     try (SingleNode second = SingleNode.start(config)) {
       assertEquals("{}", second.run("consume", "a").succeeded().strip());
@@ -88,7 +88,7 @@ public class SchemaRestoreIT extends JUnitSuite {
     }
 
     config = SingleNode.config(root, "again", REST);
-    milena("restore", root.resolve("backup"), "--config", config).succeeded();
+    milena("restore", root.resolve("backup"), "--config", config, "--yes").succeeded();
     try (SingleNode again = SingleNode.start(config)) {
       int id = new RegistryNode(again.node()).register("d", "D");
       assertTrue("a second restore of the backup starts above the first: " + id, id > idOfB);
