@@ -19,7 +19,7 @@ import org.apache.kafka.common.resource.ResourceType;
  * @param byPattern the ACLs on each resource pattern, by the principal that they are about
  * @param byPrincipal the patterns that a principal's ACLs name, by {@code User:name}
  * @param prefixLengths the lengths of the ACLs' prefixes, the longest first
- * @param ranges the ACLs' address ranges, each with the ways in which ACLs write it
+ * @param ranges the ACLs' addresses and ranges, each with the ways in which ACLs write it
  */
 public record AclRules(
     Map<ResourcePattern, ? extends Map<String, ? extends Set<AccessControlEntry>>> byPattern,
@@ -34,12 +34,13 @@ public record AclRules(
 
   /** The hosts by which ACLs can name a client with this address. */
   List<String> hostsOf(String address) {
-    List<String> hosts = new ArrayList<>(List.of(address, ANY_HOST));
+    List<String> hosts = new ArrayList<>();
     if (!ranges.isEmpty()) {
       AddressRange.around(address).stream()
           .filter(ranges::containsKey)
           .forEach(each -> hosts.addAll(ranges.get(each).keySet()));
     }
+    hosts.add(ANY_HOST);
     return hosts;
   }
 

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -19,6 +20,8 @@ import java.util.stream.IntStream;
 public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
   private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
   private static final Pattern IPV6 = Pattern.compile("[\\p{XDigit}:][\\p{XDigit}:.]{1,44}");
+  private static final String WITH_ZONE = "([\\p{XDigit}.]*+:[\\p{XDigit}:.]++)(?:%[\\w.-]++)?";
+  private static final Pattern SPELLED_IPV6 = Pattern.compile(WITH_ZONE + "|\\[" + WITH_ZONE + "]");
   private static final Pattern BITS = Pattern.compile("\\d{1,3}");
 
   /** Whether the host of an ACL is meant as a range. It may still be malformed. */
@@ -37,13 +40,30 @@ public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
   }
 
   /**
+   * The addresses that the host of an ACL names: a range, or one address in any spelling. Empty for
+   * {@code *} and for other text.
+   */
+  public static Optional<AddressRange> ofHost(String host) {
+    return isMeant(host) ? parse(host) : ofAddress(host);
+  }
+
+  /** Ignores a zone, whose name differs between machines. A mapped IPv4 address counts as IPv4. */
+  private static Optional<AddressRange> ofAddress(String text) {
+    Matcher spelled = SPELLED_IPV6.matcher(text);
+    if (!spelled.matches()) {
+      return single(text);
+    }
+    String address = spelled.group(spelled.group(1) != null ? 1 : 2);
+    return literal(address).map(parsed -> of(parsed.getAddress()));
+  }
+
+  /**
    * Returns all ranges that contain an address, one for each prefix length.
    *
    * @param address as {@link InetAddress#getHostAddress} writes it; other text is in no range
    */
   public static List<AddressRange> around(String address) {
-    String withoutZone = address.split("%", 2)[0];
-    return single(withoutZone).stream()
+    return ofAddress(address).stream()
         .flatMap(one -> IntStream.rangeClosed(0, one.addressBits).mapToObj(one::widened))
         .toList();
   }
@@ -54,10 +74,15 @@ public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
 
   /** The range of one address. */
   private static Optional<AddressRange> single(String address) {
-    return (IPV4.matcher(address).matches() ? ipv4(address) : ipv6(address))
-        .map(
-            bytes ->
-                new AddressRange(new BigInteger(1, bytes), 8 * bytes.length, 8 * bytes.length));
+    Optional<byte[]> bytes =
+        IPV4.matcher(address).matches()
+            ? ipv4(address)
+            : literal(address).filter(Inet6Address.class::isInstance).map(InetAddress::getAddress);
+    return bytes.map(AddressRange::of);
+  }
+
+  private static AddressRange of(byte[] address) {
+    return new AddressRange(new BigInteger(1, address), 8 * address.length, 8 * address.length);
   }
 
   private static Optional<byte[]> ipv4(String address) {
@@ -73,12 +98,12 @@ public record AddressRange(BigInteger prefix, int prefixBits, int addressBits) {
     return Optional.of(bytes);
   }
 
-  private static Optional<byte[]> ipv6(String address) {
+  /** Parses an address in the notation of IPv6. */
+  private static Optional<InetAddress> literal(String address) {
     try {
-      // With brackets, Java parses the text as a literal and never does a DNS lookup.
-      return IPV6.matcher(address).matches()
-              && InetAddress.getByName("[" + address + "]") instanceof Inet6Address parsed
-          ? Optional.of(parsed.getAddress())
+      // With a colon and brackets, Java parses the text as a literal and never does a DNS lookup.
+      return IPV6.matcher(address).matches() && address.contains(":")
+          ? Optional.of(InetAddress.getByName("[" + address + "]"))
           : Optional.empty();
     } catch (UnknownHostException e) {
       return Optional.empty();

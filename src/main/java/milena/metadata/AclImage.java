@@ -3,9 +3,11 @@ package milena.metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import milena.common.AddressRange;
 import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.resource.PatternType;
@@ -22,7 +24,7 @@ import org.pcollections.PMap;
  * @param byPattern the ACLs on each resource pattern, by the principal that they are about
  * @param byPrincipal the patterns that a principal's ACLs name
  * @param prefixLengths how many ACLs have a prefix of each length
- * @param ranges how many ACLs name each address range, by the way in which they write it
+ * @param ranges how many ACLs name each address or range, by the way in which they write it
  * @param size the number of ACLs
  */
 public record AclImage(
@@ -44,8 +46,15 @@ public record AclImage(
     return entries(rule).contains(rule.entry());
   }
 
-  /** The ACLs that a filter selects. */
+  /** The ACLs that a filter selects. Its host selects every spelling of that address or range. */
   public List<AclBinding> find(AclBindingFilter filter) {
+    AccessControlEntryFilter wanted = filter.entryFilter();
+    List<AccessControlEntryFilter> spellings =
+        Optional.ofNullable(wanted.host())
+            .flatMap(AddressRange::ofHost)
+            .map(ranges::get)
+            .map(texts -> texts.keySet().stream().map(host -> withHost(wanted, host)).toList())
+            .orElse(List.of(wanted));
     List<AclBinding> found = new ArrayList<>();
     candidates(filter.patternFilter())
         .forEach(
@@ -53,11 +62,16 @@ public record AclImage(
               if (filter.patternFilter().matches(pattern)) {
                 ofPrincipals.values().stream()
                     .flatMap(Set::stream)
-                    .filter(filter.entryFilter()::matches)
+                    .filter(entry -> spellings.stream().anyMatch(each -> each.matches(entry)))
                     .forEach(entry -> found.add(new AclBinding(pattern, entry)));
               }
             });
     return found;
+  }
+
+  private static AccessControlEntryFilter withHost(AccessControlEntryFilter filter, String host) {
+    return new AccessControlEntryFilter(
+        filter.principal(), host, filter.operation(), filter.permissionType());
   }
 
   private Map<ResourcePattern, PMap<String, MapPSet<AccessControlEntry>>> candidates(
@@ -75,10 +89,10 @@ public record AclImage(
         : prefixLengths;
   }
 
-  /** Earlier releases stored any text as a host, so a range may be malformed. It matches nobody. */
+  /** Earlier releases stored any text as a host, which matches nobody if it names no address. */
   private PMap<AddressRange, PMap<String, Integer>> rangesWith(AclBinding rule, int change) {
     String host = rule.entry().host();
-    AddressRange range = AddressRange.isMeant(host) ? AddressRange.parse(host).orElse(null) : null;
+    AddressRange range = AddressRange.ofHost(host).orElse(null);
     if (range == null) {
       return ranges;
     }

@@ -114,6 +114,42 @@ public class AclDecisionsTest extends JUnitSuite {
     assertInRange(false, "10.0.0.0/33", "10.0.0.0"); // as an earlier release may have stored it
   }
 
+  @Test
+  public void anAddressMatchesInAnySpelling() {
+    for (String host :
+        List.of("2001:db8::1", "2001:0DB8:0:0:0:0:0:1", "[2001:db8::1]", "2001:db8::0.0.0.1")) {
+      assertInRange(true, host, "2001:db8:0:0:0:0:0:1");
+      assertInRange(false, host, "2001:db8:0:0:0:0:0:2", "0.0.0.1");
+    }
+    for (String host : List.of("fe80::1", "fe80::1%eth1", "[fe80::1%2]")) {
+      assertInRange(true, host, "fe80:0:0:0:0:0:0:1%eth0");
+    }
+    for (String host : List.of("10.0.0.1", "::ffff:10.0.0.1", "::ffff:a00:1")) {
+      assertInRange(true, host, "10.0.0.1");
+      assertInRange(false, host, "10.0.0.2", "0:0:0:0:0:0:a00:1");
+    }
+    assertAllowed(
+        "a", AclOperation.READ, "ALLOW User:x READ *", "DENY User:* ALL ab* ::ffff:a00:1");
+  }
+
+  @Test
+  public void aFilterSelectsAllSpellingsOfItsHost() {
+    SecurityImage image = SecurityImage.EMPTY;
+    var topic = new ResourcePattern(ResourceType.TOPIC, "a", PatternType.LITERAL);
+    Map<String, AclBinding> acls = new HashMap<>();
+    for (String host : List.of("::1", "0:0:0:0:0:0:0:1", "::2", "::/0", "stored-by-kafka", "*")) {
+      var entry = new AccessControlEntry("User:x", host, AclOperation.READ, AclPermissionType.DENY);
+      acls.put(host, new AclBinding(topic, entry));
+      image = new SecurityEvent.AclCreated(acls.get(host)).applyTo(image);
+    }
+    assertEquals(
+        Set.of(acls.get("::1"), acls.get("0:0:0:0:0:0:0:1")),
+        Set.copyOf(image.acls().find(acls.get("::1").toFilter())));
+    for (String host : List.of("::2", "::/0", "stored-by-kafka", "*")) {
+      assertEquals(List.of(acls.get(host)), image.acls().find(acls.get(host).toFilter()));
+    }
+  }
+
   private static void assertInRange(boolean expected, String range, String... addresses) {
     AclRules rules = rules("ALLOW User:x READ a " + range);
     KafkaPrincipal user = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "x");

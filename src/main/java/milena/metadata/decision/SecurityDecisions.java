@@ -62,11 +62,24 @@ public final class SecurityDecisions {
     }
   }
 
-  /**
-   * Whether a new ACL may have this host. Nodes of earlier releases would ignore an ACL with a
-   * range, even one that denies.
-   */
+  /** Whether a new ACL may have this host. One that names no address would deny nobody. */
   public static Outcome checkHost(ClusterImage image, String host) {
+    return host.isEmpty()
+            || host.equals("*")
+            || AddressRange.isMeant(host)
+            || AddressRange.ofHost(host).isPresent()
+        ? checkCopiedHost(image, host)
+        : Outcome.of(
+            Errors.INVALID_REQUEST,
+            "The host %s is not an IP address, so the ACL would match no client. Write an address such as 10.0.0.7, a range, or *."
+                .formatted(host));
+  }
+
+  /**
+   * Whether an ACL of another cluster may have this host. Kafka stores any text. Nodes of earlier
+   * releases would ignore an ACL with a range, even one that denies.
+   */
+  static Outcome checkCopiedHost(ClusterImage image, String host) {
     if (host.isEmpty()) {
       return Outcome.of(Errors.INVALID_REQUEST, "The host is empty: write * for all hosts.");
     } else if (!AddressRange.isMeant(host)) {

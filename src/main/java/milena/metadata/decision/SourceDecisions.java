@@ -137,7 +137,9 @@ public final class SourceDecisions {
           if (MirrorSource.require(image, name).options().acls()) {
             difference
                 .added()
-                .forEach(acl -> SecurityDecisions.checkHost(image, acl.entry().host()).requireOk());
+                .forEach(
+                    acl ->
+                        SecurityDecisions.checkCopiedHost(image, acl.entry().host()).requireOk());
             SecurityDecisions.createAcls(image, difference.added()).events().forEach(delta::add);
             difference.removed().stream()
                 .filter(image.security().acls()::contains)

@@ -186,7 +186,29 @@ public class SecurityDecisionsTest extends JUnitSuite {
         "[::1]/128",
         "::ffff:10.0.0.0/104",
         "cafe/8");
-    assertHosts(Errors.NONE, ClusterImage.EMPTY, "*", "10.0.0.1", "any text");
+    assertHosts(
+        Errors.NONE,
+        ClusterImage.EMPTY,
+        "*",
+        "10.0.0.1",
+        "::1",
+        "[fe80::1%eth0]",
+        "::ffff:10.0.0.1");
+    assertHosts(
+        Errors.INVALID_REQUEST,
+        ClusterImage.EMPTY,
+        "localhost",
+        "cafe",
+        "10.0.0.*",
+        "10.1",
+        "10.0.0.256",
+        "10.0.0.1:9092",
+        " 10.0.0.1",
+        "[::1",
+        "[10.0.0.1]",
+        ":::");
+    assertEquals(
+        Outcome.SUCCESS, SecurityDecisions.checkCopiedHost(ClusterImage.EMPTY, "localhost"));
     assertHosts(Errors.UNSUPPORTED_VERSION, ClusterImage.EMPTY, "10.0.0.0/8");
   }
 
