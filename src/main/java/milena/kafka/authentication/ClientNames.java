@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslServer;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.SettingsException;
+import milena.common.config.SubjectRules;
+import milena.metadata.ImageSource;
 import org.apache.kafka.common.network.ChannelBuilders;
 import org.apache.kafka.common.security.auth.AuthenticationContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -16,7 +19,6 @@ import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
-import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
 /**
  * Builds a client's principal from its SASL identity, certificate or address. Plugins may block.
@@ -26,7 +28,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
   /**
    * @throws SettingsException when the rules or the plugin of the settings can't be used
    */
-  static ClientNames of(ListenerSecurity settings) {
+  static ClientNames of(ListenerSecurity settings, CompletableFuture<ImageSource> images) {
     try {
       return new ClientNames(
           settings,
@@ -35,7 +37,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
               settings.usesSasl() && settings.mechanisms().contains("GSSAPI")
                   ? KerberosServers.shortNames(settings)
                   : null,
-              subjectRules(settings)));
+              new CertificateNames(subjectRules(settings), images)));
     } catch (RuntimeException | LinkageError e) {
       throw new SettingsException(
           "Listener %s can't build its clients' principals: %s"
@@ -43,9 +45,8 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
     }
   }
 
-  private static SslPrincipalMapper subjectRules(ListenerSecurity settings) {
-    return SslPrincipalMapper.fromRules(
-        settings.text("ssl.principal.mapping.rules").orElse("DEFAULT"));
+  private static String subjectRules(ListenerSecurity settings) {
+    return settings.text("ssl.principal.mapping.rules").orElse("DEFAULT");
   }
 
   /**
@@ -92,7 +93,7 @@ record ClientNames(ListenerSecurity settings, KafkaPrincipalBuilder builder) {
       return Optional.of(KafkaPrincipal.ANONYMOUS);
     }
     try {
-      return Optional.of(user(subjectRules(settings).getName(subject.get())));
+      return Optional.of(user(SubjectRules.mapper(subjectRules(settings)).getName(subject.get())));
     } catch (IOException e) {
       throw new SettingsException(
           "ssl.principal.mapping.rules: no rule names this broker's own certificate");

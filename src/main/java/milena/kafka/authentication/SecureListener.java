@@ -107,7 +107,7 @@ public final class SecureListener implements AutoCloseable {
   private State state(ListenerSecurity settings) {
     return new State(
         settings,
-        ClientNames.of(settings),
+        ClientNames.of(settings, images),
         settings.usesSasl() ? new SaslMechanisms(settings, images) : null);
   }
 

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import milena.broker.membership.CertificateHosts;
+import milena.common.config.SubjectRules;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 
@@ -38,7 +39,7 @@ final class NodeCertificates {
    */
   NodeCertificates(NodePrincipals principals, String subjectRules) {
     this.principals = principals;
-    this.subjects = SslPrincipalMapper.fromRules(subjectRules);
+    this.subjects = SubjectRules.mapper(subjectRules);
   }
 
   /** The certificate that the peer of a session has presented. */

@@ -29,13 +29,21 @@ import milena.broker.partition.FilePartition;
 import milena.common.config.SettingsException;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.server.wire.ChunkedFileWriter;
+import milena.metadata.SecurityEvent;
 import milena.testing.TestKeys;
 import milena.testing.WireClient;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.Assert;
 import org.junit.Test;
 
@@ -55,6 +63,40 @@ public class TlsServerTest extends SecureServerFixture {
     try (WireClient ann = encrypted()) {
       assertEquals("User:ANN@SHOP", whoAmI(ann));
     }
+  }
+
+  /** Kafka 4.4 names this client annshop,O=example. */
+  @Test
+  public void aClientWhoseNameHasChangedEscapesNoDenial() throws Exception {
+    start(
+        "SSL",
+        "ssl.client.auth",
+        "required",
+        "ssl.principal.mapping.rules",
+        "RULE:CN=(.*?),OU=(.*?)/$1/");
+    users.apply(new SecurityEvent.AclCreated(denial("User:eve")));
+    try (WireClient ann = encrypted()) {
+      assertEquals("User:ann", whoAmI(ann));
+    }
+    AclBinding ofFormerName = denial("User:annshop,O=example");
+    users.apply(new SecurityEvent.AclCreated(ofFormerName));
+    Assert.assertThrows(
+        IOException.class,
+        () -> {
+          try (WireClient ann = encrypted()) {
+            whoAmI(ann);
+          }
+        });
+    users.apply(new SecurityEvent.AclDeleted(ofFormerName));
+    try (WireClient ann = encrypted()) {
+      assertEquals("User:ann", whoAmI(ann));
+    }
+  }
+
+  private static AclBinding denial(String principal) {
+    return new AclBinding(
+        new ResourcePattern(ResourceType.TOPIC, "cards", PatternType.LITERAL),
+        new AccessControlEntry(principal, "*", AclOperation.READ, AclPermissionType.DENY));
   }
 
   /** Python's asyncio waits for the broker's end after its own close_notify. */
