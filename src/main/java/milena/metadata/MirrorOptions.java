@@ -14,6 +14,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param bytesPerSecond the limit for each broker, or 0 for none
  * @param topicSettings further settings of new mirrors
  * @param deletionDelayMs how long records stay after the source has deleted them
+ * @param ignoresAcls whether the operator has chosen to manage the ACLs of both clusters separately
  */
 public record MirrorOptions(
     String topics,
@@ -22,7 +23,8 @@ public record MirrorOptions(
     boolean acls,
     long bytesPerSecond,
     Map<String, String> topicSettings,
-    long deletionDelayMs) {
+    long deletionDelayMs,
+    boolean ignoresAcls) {
   /** The topics that brokers keep for themselves, besides those that Kafka calls internal. */
   private static final Pattern OF_BROKERS =
       Pattern.compile("__remote_log_metadata|__cluster_metadata|__amazon_msk_.*|__redpanda\\..*");
@@ -49,9 +51,16 @@ public record MirrorOptions(
     return filter(groups);
   }
 
-  public MirrorOptions withoutAcls() {
+  public MirrorOptions withAcls(boolean copies) {
     return new MirrorOptions(
-        topics, except, groups, false, bytesPerSecond, topicSettings, deletionDelayMs);
+        topics,
+        except,
+        groups,
+        copies,
+        bytesPerSecond,
+        topicSettings,
+        deletionDelayMs,
+        ignoresAcls);
   }
 
   /** Compiles a pattern, which the broker has validated. */

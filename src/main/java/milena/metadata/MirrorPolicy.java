@@ -23,6 +23,9 @@ public record MirrorPolicy(
   private static final String PROMOTED = "promoted.";
   private static final String SKIPPED = "skipped.";
 
+  /** Earlier releases read this value of {@code acls} as false. */
+  private static final String IGNORED = "ignored";
+
   static final EntryCodec<Optional<MirrorPolicy>> CODEC =
       EntryCodec.ofOptional(MirrorPolicy::decode, MirrorPolicy::encode);
 
@@ -57,7 +60,8 @@ public record MirrorPolicy(
             Boolean.parseBoolean(entries.get("acls")),
             Long.parseLong(entries.get("rate")),
             EntryCodec.withPrefix(SETTING, entries),
-            Long.parseLong(entries.getOrDefault("delay", "0")));
+            Long.parseLong(entries.getOrDefault("delay", "0")),
+            IGNORED.equals(entries.get("acls")));
     Map<String, Long> skippedMs = new HashMap<>();
     EntryCodec.withPrefix(SKIPPED, entries)
         .forEach((topic, timeMs) -> skippedMs.put(topic, Long.parseLong(timeMs)));
@@ -74,7 +78,7 @@ public record MirrorPolicy(
     entries.put("topics", options.topics());
     entries.put("except", options.except());
     entries.put("groups", options.groups());
-    entries.put("acls", Boolean.toString(options.acls()));
+    entries.put("acls", options.ignoresAcls() ? IGNORED : Boolean.toString(options.acls()));
     entries.put("rate", Long.toString(options.bytesPerSecond()));
     entries.put("creates", Boolean.toString(createsTopics));
     options.topicSettings().forEach((setting, value) -> entries.put(SETTING + setting, value));

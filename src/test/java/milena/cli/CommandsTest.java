@@ -82,7 +82,10 @@ public class CommandsTest extends JUnitSuite {
             .filter(each -> !each.userObject().getClass().isAnnotationPresent(Destructive.class))
             .map(CommandSpec::qualifiedName)
             .collect(Collectors.toSet());
-    assertEquals("these only read", Set.of("milena backup", "milena mirror wait"), silent);
+    assertEquals(
+        "these only read",
+        Set.of("milena backup", "milena mirror verify", "milena mirror wait"),
+        silent);
   }
 
   @Test

@@ -67,7 +67,7 @@ public class HiddenConfigTest extends JUnitSuite {
         Optional.of(new NodeVersion(9, -5, Optional.of(6L))),
         "metadata.version=9,run=-5,unmarked.epoch=6");
     MirrorOptions options =
-        new MirrorOptions("a", "b", "c", true, 8, Map.of("retention.ms", "1"), 0);
+        new MirrorOptions("a", "b", "c", true, 8, Map.of("retention.ms", "1"), 0, false);
     assertEntries(
         HiddenConfig.mirrorSource("dc-1"),
         Optional.of(new MirrorPolicy(options, Set.of("t"), false)),

@@ -328,7 +328,7 @@ public record MirrorDecisions(TopicDecisions topics) {
           Set<String> promoted = new HashSet<>(source.promoted());
           selected.forEach(mirror -> promoted.add(mirror.name()));
           MirrorOptions options =
-              pattern.isEmpty() ? source.options().withoutAcls() : source.options();
+              pattern.isEmpty() ? source.options().withAcls(false) : source.options();
           boolean createsTopics = source.policy().createsTopics() && pattern.isPresent();
           SourceDecisions.store(
               delta, name, source.policy().selecting(options, promoted, createsTopics));

@@ -39,6 +39,8 @@ public record MirrorQuery(
     OFFSETS,
     /** The {@code Difference}s between the clusters. The periodic copy of offsets runs early. */
     COMPARISON,
+    /** The {@code Difference}s between the ACLs, for a forced promotion. */
+    ACLS,
     /** The {@code RecordProgress} after comparing some records of one partition. */
     RECORDS,
     /** Between brokers: the same in a list, which is empty unless the receiver leads. */

@@ -55,8 +55,14 @@ final class MirrorStartCommand extends MirrorSubcommand {
 
   @Option(
       names = "--acls",
-      description = "Keep the ACLs of topics, groups and transactional ids equal to the source's.")
+      description =
+          "Keep the ACLs of topics, groups and transactional ids equal to the source's. This is the default for a cluster without topics and ACLs of its own.")
   private boolean acls;
+
+  @Option(
+      names = "--no-acls",
+      description = "Copy no ACLs, and accept that they differ from the source's.")
+  private boolean ignoresAcls;
 
   @Option(
       names = "--rate",
@@ -87,6 +93,9 @@ final class MirrorStartCommand extends MirrorSubcommand {
 
   @Override
   void execute() {
+    if (acls && ignoresAcls) {
+      throw new UsageError("Give either --acls or --no-acls.");
+    }
     MirrorOptions options =
         new MirrorOptions(
             pattern("--topics", topics),
@@ -95,7 +104,8 @@ final class MirrorStartCommand extends MirrorSubcommand {
             acls,
             rate == null ? 0 : bytesPerSecond(rate),
             settings,
-            delayMs(deletionDelay));
+            delayMs(deletionDelay),
+            ignoresAcls);
     List<String> remarks =
         new ArrayList<>(
             change(

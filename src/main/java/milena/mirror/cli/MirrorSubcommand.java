@@ -65,7 +65,7 @@ abstract class MirrorSubcommand extends ClientCommand {
   /**
    * Compares the clusters.
    *
-   * @param withAccess whether to include ACLs, users and quotas
+   * @param withAccess whether to include users and quotas
    */
   final List<Difference> compare(
       String source, String topics, int sourceTimeoutMs, boolean withAccess) {

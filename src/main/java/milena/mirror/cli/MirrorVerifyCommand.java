@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description =
-        "Compares topics, end offsets, settings, groups, ACLs, users and quotas with the source. Exits with 1 if moving now would lose or repeat records.")
+        "Compares topics, end offsets, settings, groups, ACLs, users and quotas with the source. Exits with 1 if moving now would lose or repeat records, or change the permissions of clients.")
 final class MirrorVerifyCommand extends MirrorSubcommand {
   @Parameters(paramLabel = "SOURCE", description = "The source's name.")
   private String source;
@@ -33,6 +33,9 @@ final class MirrorVerifyCommand extends MirrorSubcommand {
       names = "--records",
       description = "Also read all copied records from both clusters, and compare them.")
   private boolean comparesRecords;
+
+  @Option(names = "--yes", description = "Exit with 0 unless a difference is blocking.")
+  private boolean isAccepted;
 
   private RecordProgress progress;
 
@@ -72,7 +75,7 @@ final class MirrorVerifyCommand extends MirrorSubcommand {
             "records_read", comparesRecords,
             "differences", differences));
     list(differences);
-    exitWithProblemIf(!isSafe);
+    exitWithProblemIf(!obstacles(differences, isAccepted).isEmpty());
   }
 
   private Optional<Difference> compareRecords(TopicPartition at) throws InterruptedException {

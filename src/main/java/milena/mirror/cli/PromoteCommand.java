@@ -31,6 +31,7 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.utils.Time;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,6 +82,7 @@ final class PromoteCommand extends MirrorSubcommand {
     if (!force) {
       await(this::compare, confirmation.isGiven(), () -> refusal);
     } else if (!dryRun) {
+      requireAcls();
       confirmation.askAtTerminal(
           "Records that are not copied yet will stay missing here; --dry-run lists them.", source);
     }
@@ -105,6 +107,24 @@ final class PromoteCommand extends MirrorSubcommand {
           ("The mirrors are promoted, but a producer wrote to %s at the source meanwhile. Stop it,"
                   + " and save the missing offsets with 'milena consume'.")
               .formatted(Amounts.firstOf(late)));
+    }
+  }
+
+  /** A failover must not open the records to clients that the source denies. */
+  private void requireAcls() {
+    if (confirmation.isGiven()) {
+      return;
+    }
+    var query =
+        new MirrorQuery(MirrorQuery.Type.ACLS, source, topics, MirrorQuery.BRIEF_TIMEOUT_MS, false);
+    String obstacles;
+    try {
+      obstacles = obstacles(List.of(query(query, Difference[].class)), false);
+    } catch (InvalidRequestException e) {
+      obstacles = "a broker before release 0.8 can't compare the ACLs.";
+    }
+    if (!obstacles.isEmpty()) {
+      confirmation.require("Clients may get other permissions here: " + obstacles, source);
     }
   }
 

@@ -17,9 +17,13 @@ import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;
 import milena.mirror.api.MirrorChange;
+import milena.mirror.api.MirrorQuery;
 import milena.mirror.runtime.source.SourceClient;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Carries out a {@link MirrorChange}, and blocks until this broker's image shows the result. */
@@ -65,8 +69,8 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
     return List.of();
   }
 
-  private List<String> start(String name, MirrorOptions options, boolean isConfirmed) {
-    if (options.acls() && !context.hasAuthorizer()) {
+  private List<String> start(String name, MirrorOptions given, boolean isConfirmed) {
+    if (given.acls() && !context.hasAuthorizer()) {
       throw Errors.SECURITY_DISABLED.exception(
           "--acls needs an authorizer in this cluster, or nothing would enforce them. Set authorizer.class.name.");
     }
@@ -80,11 +84,15 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
         MirrorSource.find(context.image(), name)
             .map(known -> known.options().deletionDelayMs())
             .orElse(0L);
-    if (options.deletionDelayMs() < delayMs && !isConfirmed) {
+    if (given.deletionDelayMs() < delayMs && !isConfirmed) {
       throw Errors.POLICY_VIOLATION.exception(
           "The deletion delay of %s may keep the last copy of records, which a shorter one deletes. Repeat --deletion-delay, or add --yes."
               .formatted(Amounts.time(delayMs)));
     }
+    MirrorOptions options =
+        given.acls() || given.ignoresAcls()
+            ? given
+            : given.withAcls(copiedAcls || copiesAclsByDefault(name));
     Probe probe = probe(name, options);
     List<AclBinding> onlyHere = probe.acls().removed();
     if (!copiedAcls && !isConfirmed && !onlyHere.isEmpty()) {
@@ -108,6 +116,9 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
     List<String> remarks = new ArrayList<>();
     if (copiedAcls && !options.acls()) {
       remarks.add("ACLs are no longer copied. To resume that, repeat the command with --acls.");
+    } else if (options.acls() && !given.acls()) {
+      remarks.add(
+          "The source's ACLs are copied, and replace those of topics, groups and transactional ids here. --no-acls ends that.");
     }
     List<String> excluded =
         MirrorSource.find(context.image(), name).stream()
@@ -164,6 +175,49 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
     return List.of(
         "Copied the settings of %s."
             .formatted(Amounts.firstOf(changed.stream().map(SourceTopic::name).toList())));
+  }
+
+  /**
+   * A mirror can be read at once, so a source's ACLs must be copied or declined before it exists.
+   * Copying them is safe only if it can change nobody's access to anything else.
+   *
+   * @return false if the source has none
+   */
+  private boolean copiesAclsByDefault(String name) {
+    List<AclBinding> acls;
+    try (SourceClient client = files.connect(name, anyCluster -> {})) {
+      acls = SourceQueries.open(client, TIMEOUT_MS).acls();
+    } catch (SecurityDisabledException | UnsupportedVersionException hasNone) {
+      return false;
+    } catch (ClusterAuthorizationException e) {
+      throw needsChoice(
+          "the mirror's user may not read them. Grant it DESCRIBE on the source's cluster");
+    } catch (KafkaException e) {
+      throw SourceTopics.unusable(name, e);
+    }
+    ClusterImage image = context.image();
+    Optional<MirrorSource> known = MirrorSource.find(image, name);
+    boolean isShared =
+        MirrorSource.clusterIds(image).keySet().stream().anyMatch(other -> !other.equals(name))
+            || !AclDifference.of(image, acls).removed().isEmpty()
+            || image.topicIds().keySet().stream()
+                .filter(MirrorOptions.topicFilter(MirrorQuery.ALL_TOPICS))
+                .anyMatch(topic -> known.flatMap(source -> source.topic(image, topic)).isEmpty());
+    if (context.hasAuthorizer() && !isShared) {
+      return true;
+    } else if (acls.isEmpty()) {
+      return false;
+    }
+    throw needsChoice(
+        context.hasAuthorizer()
+            ? "a copy would also replace the ACLs of this cluster's other topics and groups. Add --acls to accept that"
+            : "this cluster has no authorizer, so everybody could read the mirrors. Set authorizer.class.name");
+  }
+
+  private static KafkaException needsChoice(String obstacle) {
+    return Errors.POLICY_VIOLATION.exception(
+        "The source has ACLs, but %s, or add --no-acls to mirror without them."
+            .formatted(obstacle));
   }
 
   /**

@@ -64,6 +64,7 @@ public final class MirrorRequests {
       case OFFSETS ->
           on(offsetThreads, () -> groups(query).copyAll().stream().map(Difference::text).toList());
       case COMPARISON -> on(offsetThreads, () -> comparison(query).ofTopics());
+      case ACLS -> on(surveyThreads, () -> comparison(query).ofAcls());
       case RECORDS -> on(surveyThreads, () -> RecordComparison.atLeader(context, query));
       case LED_RECORDS ->
           on(

@@ -12,7 +12,6 @@ import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
 import milena.metadata.ClusterImage;
 import milena.metadata.decision.MirrorDecisions;
-import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.ownership.TopicOwnership;
@@ -20,7 +19,6 @@ import milena.mirror.core.Difference.Kind;
 import milena.mirror.core.Differences;
 import milena.mirror.runtime.DescribedConfigs.Value;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
@@ -33,9 +31,7 @@ import org.apache.kafka.common.requests.DescribeClientQuotasResponse;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
 import org.apache.kafka.common.requests.DescribeUserScramCredentialsResponse;
 
-/**
- * Compares what surrounds the records: topic settings, schemas, ACLs, users and quotas. It blocks.
- */
+/** Compares what surrounds the records: topic settings, schemas, users and quotas. It blocks. */
 record SettingsComparison(
     MirrorContext context,
     ClusterImage image,
@@ -138,19 +134,6 @@ record SettingsComparison(
           Kind.SCHEMAS,
           topic,
           "Milena's schema registry rejects new schemas until it owns %s. After the promotion, stop the old registry, and run 'milena configs set topic %s milena.schema.owned=true'.");
-    }
-  }
-
-  void compareAcls() {
-    for (AclBinding acl : queries.acls()) {
-      if (!image.security().acls().contains(acl)) {
-        found.add(
-            Kind.ACCESS,
-            acl,
-            AclDifference.isCopied(acl)
-                ? "ACLs exist only at the source: %s. --acls copies them."
-                : "ACLs that --acls does not copy exist only at the source: %s. Add them with 'milena acls'.");
-      }
     }
   }
 

@@ -100,8 +100,11 @@ final class SourceComparison {
               "topic settings",
               () -> settings.compareSettings(topics));
           settings.compareSchemas(topics);
+          AclComparison acls = acls(mirrors);
+          if (query.showsLosses() || acls.verdict() != Verdict.NOTE) {
+            attempt(Kind.ACCESS, acls.verdict(), "ACLs", () -> acls.compare(queries.acls()));
+          }
           if (query.showsLosses()) {
-            attempt(Kind.ACCESS, Verdict.NOTE, "ACLs", settings::compareAcls);
             attempt(Kind.ACCESS, Verdict.NOTE, "users", settings::compareUsers);
             attempt(Kind.ACCESS, Verdict.NOTE, "quotas", settings::compareQuotas);
           }
@@ -119,6 +122,28 @@ final class SourceComparison {
         });
     topics.addLosses(0, withAllTombstones);
     return found.list();
+  }
+
+  /** Compares only the ACLs, and waits briefly for a source that may be down. */
+  List<Difference> ofAcls() {
+    AclComparison acls =
+        acls(
+            new TopicComparison(source, image, MirrorOptions.filter(query.subject()), found)
+                .mirrors());
+    try {
+      if (acls.verdict() != Verdict.NOTE) {
+        acls.compare(SourceQueries.acls(client, query.sourceTimeoutMs()));
+      }
+    } catch (SecurityDisabledException | UnsupportedVersionException hasNone) {
+      return List.of();
+    } catch (KafkaException e) {
+      acls.addUncompared();
+    }
+    return found.list();
+  }
+
+  private AclComparison acls(List<MirrorTopic> mirrors) {
+    return new AclComparison(image, context.hasAuthorizer(), source.options(), mirrors, found);
   }
 
   /** Compares the group that is the query's subject, and the topics in which it has committed. */

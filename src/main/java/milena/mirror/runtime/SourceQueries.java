@@ -19,6 +19,7 @@ import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
 import milena.metadata.mirror.MirrorTopic;
 import milena.metadata.mirror.SourceTopic;
+import milena.mirror.runtime.source.MirrorResponses;
 import milena.mirror.runtime.source.SourceClient;
 import milena.mirror.runtime.source.SourceLeader;
 import org.apache.kafka.common.IsolationLevel;
@@ -121,8 +122,12 @@ record SourceQueries(SourceClient client, MetadataResponse metadata) {
   }
 
   List<AclBinding> acls() {
+    return acls(client, MirrorResponses.TIMEOUT_MS);
+  }
+
+  static List<AclBinding> acls(SourceClient client, long timeoutMs) {
     DescribeAclsResponse response =
-        await(client.sendToAny(new DescribeAclsRequest.Builder(AclBindingFilter.ANY)));
+        await(client.sendToAny(new DescribeAclsRequest.Builder(AclBindingFilter.ANY)), timeoutMs);
     response.error().error().maybeThrow();
     return DescribeAclsResponse.aclBindings(response.acls());
   }

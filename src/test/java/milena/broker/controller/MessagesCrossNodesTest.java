@@ -150,7 +150,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
         new MirrorCommands.StartSource(
             "old",
             "id",
-            new MirrorOptions("a", "b", "c", true, 5, Map.of("k", "v"), 0),
+            new MirrorOptions("a", "b", "c", true, 5, Map.of("k", "v"), 0, false),
             ref(MirrorCommands.MirrorsChanged.class)),
         new MirrorCommands.RecopyTopics(
             "old", List.of(), Set.of(new Uuid(1, 2)), 3, ref(MirrorCommands.MirrorsChanged.class)),

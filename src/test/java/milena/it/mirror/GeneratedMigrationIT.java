@@ -268,7 +268,9 @@ public class GeneratedMigrationIT extends JUnitSuite {
               "sasl.jaas.config",
               "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"secret\";"
                   .formatted(name)));
-      milena.mirror("start", name, "--topics", name + ".*", "--groups", name + ".*").succeeded();
+      milena
+          .mirror("start", name, "--topics", name + ".*", "--groups", name + ".*", "--no-acls")
+          .succeeded();
     }
 
     private AclBinding grant(ResourceType type, String prefix, AclOperation operation) {

@@ -93,7 +93,7 @@ public class MirrorSecurityIT extends JUnitSuite {
     allow(source, acl("ann", AclOperation.READ, ResourceType.TOPIC, "orders"));
     try (LogLines log = new LogLines(Logger.ROOT_LOGGER_NAME)) {
       changePassword("ann", SECRET + "first");
-      run(destination, "root", "mirror start old --topics orders").succeeded();
+      run(destination, "root", "mirror start old --no-acls --topics orders").succeeded();
       assertCopied("first");
       awaitOutput("mirror describe old", "cannot read the settings of orders");
       String verified = run(destination, "root", "mirror verify old").output();
@@ -189,7 +189,7 @@ public class MirrorSecurityIT extends JUnitSuite {
     awaitOutput("acls list", "added");
     assertFalse(run(destination, "root", "acls list").succeeded().contains("removed"));
 
-    String withoutAcls = start.replace(" --acls", "");
+    String withoutAcls = start.replace(" --acls", " --no-acls");
     run(destination, "root", withoutAcls).printed("ACLs are no longer copied");
     run(destination, "root", start).succeeded();
     run(destination, "root", withoutAcls).succeeded();
@@ -217,6 +217,47 @@ public class MirrorSecurityIT extends JUnitSuite {
     Await.until(
         "the ACLs are gone",
         () -> !run(destination, "root", "acls list").succeeded().contains("many"));
+  }
+
+  @Test
+  public void aPromotedStandbyHasTheDenialsOfItsSource() throws Exception {
+    MilenaCluster primary = clusters.milena(secured().topic("ledger", 1));
+    MilenaCluster standby = clusters.milena(secured());
+    run(primary, "root", "produce ledger entry").succeeded();
+    run(primary, "root", "acls allow * read --topic ledger").succeeded();
+    run(primary, "root", "acls deny bob all --topic ledger").succeeded();
+    String start = "mirror start primary --topics ledger";
+    clusters.defineSource("primary", settings(primary, "ann"));
+    assertFails(1, "may not read them", run(standby, "root", start));
+    clusters.defineSource("primary", settings(primary, "root"));
+    run(standby, "root", "acls allow carl read --topic own").succeeded();
+    assertFails(1, "Add --acls to accept that", run(standby, "root", start));
+    run(standby, "root", "acls delete --topic own").succeeded();
+
+    run(standby, "root", start).printed("The source's ACLs are copied");
+    Await.until(
+        "it is verified", () -> run(standby, "root", "mirror verify primary").exitCode() == 0);
+
+    // The ACLs of the cluster resource are never copied.
+    run(primary, "root", "acls deny bob create --cluster").succeeded();
+    assertEquals(1, run(standby, "root", "mirror verify primary").exitCode());
+    run(standby, "root", "mirror verify primary --yes").printed("exist only at the source");
+    String promote = "mirror promote primary --all";
+    assertFails(1, "exist only at the source", run(standby, "root", promote + " --timeout 6s"));
+    assertFails(1, "exist only at the source", run(standby, "root", promote + " --force"));
+
+    // An adoption alone doesn't resume the copying of ACLs.
+    run(standby, "root", promote + " --force --yes").succeeded();
+    run(standby, "root", "mirror adopt primary --topics ledger").succeeded();
+    primary.stopNode(primary.controllerId());
+    assertFails(1, "were not copied", run(standby, "root", promote + " --force"));
+    primary.startStoppedNodes();
+    run(standby, "root", start).printed("The source's ACLs are copied");
+    primary.killNode(primary.controllerId());
+    run(standby, "root", promote + " --force").succeeded();
+    run(standby, "ann", "consume ledger").printed("entry");
+    assertEquals(1, run(standby, "bob", "consume ledger").exitCode());
+    standby.close();
   }
 
   private static void assertCopied(String value) throws Exception {
@@ -283,12 +324,12 @@ public class MirrorSecurityIT extends JUnitSuite {
     allow(source, acl("ann", AclOperation.READ, ResourceType.TOPIC, "audit"));
     allow(source, acl("carl", AclOperation.CREATE, ResourceType.CLUSTER, "kafka-cluster"));
     clusters.defineSource("cluster", settings(source, "root"));
-    run(destination, "root", "mirror start cluster --topics none").succeeded();
+    run(destination, "root", "mirror start cluster --no-acls --topics none").succeeded();
     awaitOutput("mirror verify cluster", "ACLs that --acls does not copy exist only at the source");
     clusters.defineSource("audit", settings(source, "ann"));
-    run(destination, "root", "mirror start audit --topics audit").succeeded();
+    run(destination, "root", "mirror start audit --no-acls --topics audit").succeeded();
     awaitOutput("cluster health", "'audit': the source may hide selected groups");
-    run(destination, "root", "mirror start audit --topics audit --groups=").succeeded();
+    run(destination, "root", "mirror start audit --no-acls --topics audit --groups=").succeeded();
     awaitOutput("mirror verify audit", "has all selected records");
 
     revoke(describe);
@@ -308,7 +349,7 @@ public class MirrorSecurityIT extends JUnitSuite {
     allow(source, prefixed("eu-", AclPermissionType.ALLOW));
     allow(source, acl("bob", AclOperation.DESCRIBE, ResourceType.CLUSTER, "kafka-cluster"));
     clusters.defineSource("eu", settings(source, "bob"));
-    String start = "mirror start eu --topics eu-.*-prod --groups=";
+    String start = "mirror start eu --no-acls --topics eu-.*-prod --groups=";
     run(destination, "root", start).succeeded();
     awaitOutput("mirror verify eu", "has all selected records");
 
@@ -338,7 +379,7 @@ public class MirrorSecurityIT extends JUnitSuite {
     run(source, "root", "topics create cards --config milena.encryption.key=cards").succeeded();
     allow(source, acl("ann", AclOperation.READ, ResourceType.TOPIC, "cards"));
     clusters.defineSource("cards", settings(source, "ann"));
-    run(destination, "root", "mirror start cards --topics cards --groups=").succeeded();
+    run(destination, "root", "mirror start cards --no-acls --topics cards --groups=").succeeded();
 
     awaitOutput("mirror describe cards", "encrypted at the source");
     assertFalse(run(destination, "root", "topics list").succeeded().contains("cards"));

@@ -333,7 +333,7 @@ public class MirrorDecisionsTest extends JUnitSuite {
             rules,
             "old",
             "id",
-            new MirrorOptions(".*", "excluded", ".*", acls, 0, settings, 0),
+            new MirrorOptions(".*", "excluded", ".*", acls, 0, settings, 0, false),
             nowMs));
   }
 

@@ -24,7 +24,8 @@ public class StoredImageTest extends JUnitSuite {
     ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
     String mirror = new MirrorConfig("old", Uuid.ZERO_UUID, 0, 1_000_000).encode();
     MirrorPolicy policy =
-        new MirrorPolicy(new MirrorOptions(".*", "", "", false, 0, Map.of(), 0), Set.of(), true);
+        new MirrorPolicy(
+            new MirrorOptions(".*", "", "", false, 0, Map.of(), 0, false), Set.of(), true);
     ClusterImage image =
         Images.withTopic(Images.brokers(1), "t", Images.partition(1))
             .apply(
