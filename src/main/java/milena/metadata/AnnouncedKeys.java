@@ -31,7 +31,7 @@ public final class AnnouncedKeys {
 
   /**
    * A broker's last announcement: the ids of its keys by name, its {@link #DEFAULT}, its {@link
-   * #erased} keys and its part of {@code StoredKeys}.
+   * #erased} keys, its {@link #wrapping} versions and its part of {@code StoredKeys}.
    */
   public static Map<String, String> of(ClusterImage image, int brokerId) {
     return HiddenConfig.brokerKeys(brokerId).in(image);
@@ -47,6 +47,11 @@ public final class AnnouncedKeys {
   /** The entry of an announcement which says that the broker has erased the key with this id. */
   public static String erased(String id) {
     return "(erased) " + id;
+  }
+
+  /** The entry of an announcement with the version of the wrapping key in this key's line. */
+  public static String wrapping(String name) {
+    return "(wrapping) " + name;
   }
 
   /** The ids of the keys that the registered brokers have under this name. */

@@ -50,7 +50,7 @@ final class RewrapCommand extends KeyFileCommand {
         });
     List<String> names = rewrapped.stream().map(KeyLine::name).toList();
     tell(
-        "Wrapped in %s: %s. Copy the file to all brokers, and replace its safe copies, before you disable an old wrapping key."
+        "Wrapped in %s: %s. Copy the file to all brokers, and replace its safe copies, before you disable an old wrapping key. 'milena keys status' shows each broker's version."
             .formatted(keys.path(), String.join(", ", names)),
         Map.of("rewrapped", names));
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import milena.cli.client.ClientCommand;
 import milena.cli.client.CommandFailure;
 import milena.cli.client.DirectBrokerClient;
@@ -38,7 +39,8 @@ final class StatusCommand extends ClientCommand {
     }
     boolean isComplete = status.gaps().isEmpty();
     ResultTable rows =
-        new ResultTable("key", "key_id", "state", "named_by", "records_in", "missing_on");
+        new ResultTable(
+            "key", "key_id", "state", "named_by", "records_in", "missing_on", "wrapping");
     for (KeyStatus.Key key : keys) {
       rows.add(
           cell(String.join(", ", key.names())),
@@ -46,7 +48,8 @@ final class StatusCommand extends ClientCommand {
           key.erased() ? "erased" : isNeeded(key) ? "needed" : isComplete ? "unused" : "unknown",
           cell(key.setting()),
           cell(key.topics()),
-          cell(key.missingOn().stream().map(String::valueOf).collect(Collectors.joining(", "))));
+          cell(brokers(key.missingOn())),
+          cell(wrapping(key)));
     }
     if (json) {
       showJson(Map.of("keys", rows, "complete", isComplete, "gaps", status.gaps()));
@@ -68,6 +71,17 @@ final class StatusCommand extends ClientCommand {
   /** The line of an erased key is needed, too: it lets consumers skip the key's records. */
   private static boolean isNeeded(KeyStatus.Key key) {
     return !key.setting().isEmpty() || !key.topics().isEmpty();
+  }
+
+  private static String wrapping(KeyStatus.Key key) {
+    return Stream.ofNullable(key.wrapping())
+        .flatMap(brokersByVersion -> brokersByVersion.entrySet().stream())
+        .map(each -> each.getKey() + " on " + brokers(each.getValue()))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static String brokers(List<Integer> ids) {
+    return ids.stream().map(String::valueOf).collect(Collectors.joining(", "));
   }
 
   private static String cell(String text) {

@@ -33,6 +33,7 @@ import milena.metadata.keys.StoredKeys;
 import milena.metrics.Family;
 import milena.metrics.Metrics;
 import milena.record.EncryptionKey;
+import milena.record.KeyId;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -75,6 +76,8 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
 
   private record TokenChecked(Optional<String> warning, long nextCheckMs) implements Command {}
 
+  private record Rechecked(KeyLine line, Optional<String> failure) implements Command {}
+
   private record Responded(Outcome outcome) implements Command {}
 
   /**
@@ -105,6 +108,11 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
 
   /** Null before the first pass. */
   private KeyScan.Result scanned;
+
+  private final KeyRechecks rechecks = new KeyRechecks(startMs);
+
+  /** Lines are checked as often as a valid Vault token is. */
+  private long recheckMs = VaultToken.LASTING.nextCheckMs();
 
   private long tokenDueMs = Long.MIN_VALUE;
   private Optional<String> tokenWarning = Optional.empty();
@@ -158,6 +166,7 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
         .onMessageEquals(Signal.CHANGED, this::review)
         .onMessage(Scanned.class, this::onScanned)
         .onMessage(TokenChecked.class, this::onTokenChecked)
+        .onMessage(Rechecked.class, this::onRechecked)
         .onSignal(PostStop.class, stop -> onStop())
         .onMessage(Read.class, this::onRead)
         .onMessage(Opened.class, this::onOpened)
@@ -170,11 +179,13 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
     read();
     open();
     checkToken();
+    recheck();
     sent = null;
     review();
     ClusterImage image = setup.images().current();
     Map<String, Problem> found = new LinkedHashMap<>(problems.found());
     tokenWarning.ifPresent(warning -> found.put("the Vault token", tokenProblem(warning)));
+    rechecks.warning().ifPresent(keys -> found.put("the next start's keys", startProblem(keys)));
     if (AnnouncedKeys.isInUse(image) && isRegistered(image)) {
       scan(image);
       boolean hasDefault =
@@ -234,7 +245,42 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
   private Behavior<Command> onTokenChecked(TokenChecked checked) {
     tokenWarning = checked.warning();
     tokenDueMs = nowMs() + checked.nextCheckMs();
+    if (tokenWarning.isEmpty()) {
+      recheckMs = checked.nextCheckMs();
+    }
     return this;
+  }
+
+  private void recheck() {
+    rechecks
+        .begin(ring.indirectLines(), recheckMs, nowMs())
+        .ifPresent(
+            line -> {
+              KeyId inUse = ring.keys().present().get(line.name()).id();
+              getContext()
+                  .pipeToSelf(
+                      setup.keys().open(line),
+                      (key, failure) ->
+                          new Rechecked(
+                              line,
+                              failure != null
+                                  ? Optional.of(failure.getMessage())
+                                  : Optional.of("its line now gives another key")
+                                      .filter(any -> !key.id().equals(inUse))));
+            });
+  }
+
+  private Behavior<Command> onRechecked(Rechecked checked) {
+    rechecks.ended(checked.line(), checked.failure());
+    return this;
+  }
+
+  private Problem startProblem(String keys) {
+    return new Problem(
+        Problem.Kind.KEY_WARNING,
+        brokerId,
+        "Don't restart broker %d: it has its keys in memory, but can no longer load %s. Copy the current key file to it, or check the KMS."
+            .formatted(brokerId, keys));
   }
 
   private Problem tokenProblem(String warning) {
@@ -321,6 +367,8 @@ public final class KeyWatch extends AbstractBehavior<KeyWatch.Command> {
       ids.put(AnnouncedKeys.DEFAULT, ownDefault.strip());
     }
     ring.keys().erased().values().forEach(id -> ids.put(AnnouncedKeys.erased(id.toString()), ""));
+    ring.wrappingVersions()
+        .forEach((name, version) -> ids.put(AnnouncedKeys.wrapping(name), version));
     Map<String, String> announced = AnnouncedKeys.of(image, brokerId);
     ids.putAll(
         scanned == null

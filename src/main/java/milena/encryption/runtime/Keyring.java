@@ -18,10 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the keys from all versions of the key file, and the lines that are not unwrapped yet. Each
- * line is unwrapped once, so a running node doesn't need its KMS. A changed line keeps its old key
- * until the new key is available. A key that is removed from the file stays in memory until it is
- * erased, since this may be its last copy. This class is not thread-safe, and takes time and
+ * Holds the keys from all versions of the key file, and the lines that are not unwrapped yet. A key
+ * stays once it is unwrapped, so a running node doesn't need its KMS. A changed line keeps its old
+ * key until the new key is available. A key that is removed from the file stays in memory until it
+ * is erased, since this may be its last copy. This class is not thread-safe, and takes time and
  * randomness as arguments.
  */
 final class Keyring {
@@ -156,6 +156,23 @@ final class Keyring {
   /** One of the lines that a broker needs its KMS for. */
   Optional<KeyLine> anyWrapped() {
     return lines.values().stream().filter(line -> line.kind() == KeyLine.Kind.WRAPPED).findAny();
+  }
+
+  /** The open lines that the next start must open again through a KMS or a config provider. */
+  Set<KeyLine> indirectLines() {
+    return lines.values().stream()
+        .filter(
+            line -> line.kind() == KeyLine.Kind.WRAPPED || line.kind() == KeyLine.Kind.REFERENCE)
+        .filter(line -> !unopened.containsKey(line.name()))
+        .collect(Collectors.toSet());
+  }
+
+  /** The version of Vault's wrapping key in each line that has one, by name. */
+  Map<String, String> wrappingVersions() {
+    Map<String, String> versions = new HashMap<>();
+    lines.forEach(
+        (name, line) -> VaultKms.versionOf(line).ifPresent(version -> versions.put(name, version)));
+    return versions;
   }
 
   /** The names whose lines are not open, each with the reason. */

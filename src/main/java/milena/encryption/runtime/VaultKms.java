@@ -31,6 +31,7 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
 
   private static final String KEY_NAME = "\\w[\\w.-]*";
   private static final Pattern OWN_KEY = Pattern.compile("(" + KEY_NAME + ")\\s+(\\S+)");
+  private static final Pattern VERSION = Pattern.compile("(?:\\S+\\s+)?vault:(v\\d{1,9}):");
 
   static VaultKms of(String address, Optional<Path> tokenFile) {
     Matcher parts = ADDRESS.matcher(address);
@@ -38,6 +39,14 @@ record VaultKms(String server, String mount, String key, Optional<Path> tokenFil
       throw new KeyFailure("write vault:https://HOST:8200/transit/KEY");
     }
     return new VaultKms(parts.group(1), parts.group(2), parts.group(3), tokenFile);
+  }
+
+  /** The version of the wrapping key, such as {@code v2}; empty unless Vault wrapped the line. */
+  static Optional<String> versionOf(KeyLine line) {
+    Matcher version = VERSION.matcher(line.text());
+    return line.kind() == KeyLine.Kind.WRAPPED && version.lookingAt()
+        ? Optional.of(version.group(1))
+        : Optional.empty();
   }
 
   @Override

@@ -17,12 +17,16 @@ import milena.metadata.ClusterImage;
  * @param gaps as in {@link StoredKeys}
  */
 public record KeyStatus(List<Key> keys, List<String> gaps) {
+  private static final String NO_VERSION = "none";
+
   /**
    * @param names empty if only records know the key
    * @param setting a topic or the default that encrypts new records with it; empty for none
    * @param topics some of those that have records with it; empty for none
    * @param missingOn the brokers whose key file has neither the key nor its erasure
    * @param erased whether all brokers have erased it
+   * @param wrapping the brokers by the version of the wrapping key in their line, or by {@code
+   *     none}; empty if no line has a version, and null before release 0.8
    */
   public record Key(
       String id,
@@ -30,7 +34,8 @@ public record KeyStatus(List<Key> keys, List<String> gaps) {
       String setting,
       String topics,
       List<Integer> missingOn,
-      boolean erased) {}
+      boolean erased,
+      SortedMap<String, List<Integer>> wrapping) {}
 
   public static KeyStatus of(ClusterImage image) {
     StoredKeys stored = StoredKeys.of(image);
@@ -66,9 +71,34 @@ public record KeyStatus(List<Key> keys, List<String> gaps) {
                   .orElse("");
           boolean isErased = missingOn.isEmpty() && without.size() == idsByBroker.size();
           keys.add(
-              new Key(id, List.copyOf(names), setting, stored.topics(id), missingOn, isErased));
+              new Key(
+                  id,
+                  List.copyOf(names),
+                  setting,
+                  stored.topics(id),
+                  missingOn,
+                  isErased,
+                  wrapping(image, id, names)));
         });
     return new KeyStatus(keys, stored.gaps());
+  }
+
+  private static SortedMap<String, List<Integer>> wrapping(
+      ClusterImage image, String id, Set<String> names) {
+    SortedMap<String, List<Integer>> brokersByVersion = new TreeMap<>();
+    for (int broker : new TreeSet<>(image.brokers().keySet())) {
+      Map<String, String> announced = AnnouncedKeys.of(image, broker);
+      names.stream()
+          .filter(name -> id.equals(announced.get(name)))
+          .map(name -> announced.getOrDefault(AnnouncedKeys.wrapping(name), NO_VERSION))
+          .distinct()
+          .forEach(
+              version ->
+                  brokersByVersion.computeIfAbsent(version, any -> new ArrayList<>()).add(broker));
+    }
+    return brokersByVersion.keySet().equals(Set.of(NO_VERSION))
+        ? new TreeMap<>()
+        : brokersByVersion;
   }
 
   private static void addNames(Map<String, Set<String>> namesById, Map<String, String> idsByName) {

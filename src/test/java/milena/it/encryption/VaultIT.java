@@ -19,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import milena.encryption.runtime.TestKeys;
@@ -99,16 +100,33 @@ public class VaultIT extends JUnitSuite {
     for (String line : Files.readAllLines(config)) {
       builder.config(line.split("=")[0], line.split("=")[1]);
     }
-    try (MilenaNode node = builder.start()) {
-      KeysIT.write(node.bootstrapServers(), "cards");
-    }
+    // The broker checks its token and its keys ten times per TTL.
+    String created = post("auth/token/create", "{\"period\": \"30s\"}");
+    Files.writeString(
+        root.resolve("token"),
+        new ObjectMapper().readTree(created).path("auth").path("client_token").asText());
     Path segment = root.resolve("data/cards-0/00000000000000000000.log");
-    byte[] before = Files.readAllBytes(segment);
+    byte[] before;
     Path oldKeys = Files.copy(keys, root.resolve("old-keys"));
+    Path newKeys = Files.copy(keys, root.resolve("new-keys"));
+    try (MilenaNode node = builder.start()) {
+      String servers = node.bootstrapServers();
+      KeysIT.write(servers, "cards");
+      before = Files.readAllBytes(segment);
+      post("transit/keys/milena/rotate", "{}");
+      KeysIT.milena("keys", "rewrap", "--config", config, "--key-file", newKeys).printed("shop-1");
+      awaitOutput(servers, "keys status", "v1 on 1");
+      awaitOutput(servers, "cluster health", "All is well");
 
-    post("transit/keys/milena/rotate", "{}");
-    KeysIT.milena("keys", "rewrap", "--config", config).printed("shop-1");
-    post("transit/keys/milena/config", "{\"min_decryption_version\": 2}");
+      post("transit/keys/milena/config", "{\"min_decryption_version\": 2}");
+      awaitOutput(servers, "cluster health", "can no longer load shop-1");
+      assertEquals(1, KeysIT.read(servers, "cards").size());
+
+      Files.move(newKeys, keys, StandardCopyOption.ATOMIC_MOVE);
+      awaitOutput(servers, "keys status", "v2 on 1");
+      awaitOutput(servers, "cluster health", "All is well");
+    }
+    Files.writeString(root.resolve("token"), TOKEN);
 
     try (MilenaNode node = builder.start()) {
       assertEquals(1, KeysIT.read(node.bootstrapServers(), "cards").size());
@@ -163,6 +181,13 @@ public class VaultIT extends JUnitSuite {
       Await.until("it has expired", () -> !warnings.containing("status 403").isEmpty());
       assertEquals(1, KeysIT.read(node.bootstrapServers(), "cards").size());
     }
+  }
+
+  private static void awaitOutput(String servers, String command, String text) {
+    String[] words = command.split(" ");
+    Await.until(
+        command + " prints " + text,
+        () -> KeysIT.milena(words[0], words[1], "-b", servers).output().contains(text));
   }
 
   private String post(String path, String body) throws Exception {
