@@ -113,7 +113,7 @@ function open() {
     if (event.status === 401) {
       // The stream has outlived its token, but a proxy adds a new one to each request.
       stream.close();
-      sessionState().then((state) => (state === 'valid' ? reopen() : location.reload()));
+      sessionState().then((state) => (state === 'ended' ? location.reload() : reopen()));
       return;
     }
     if (event.status >= 500) setTimeout(() => shown === next && reopen(), 3000);
@@ -184,8 +184,11 @@ function lost(now) {
 /** Says whether the session is 'valid' or has 'ended', or the node is 'silent'. */
 async function sessionState() {
   try {
-    const response = await fetch('api/session', { signal: AbortSignal.timeout(PATIENCE_MS) });
-    if (response.status === 401) return 'ended';
+    const response = await fetch('api/session', {
+      headers: { Accept: 'application/json' }, // a proxy then responds with 401, not with a redirect
+      signal: AbortSignal.timeout(PATIENCE_MS),
+    });
+    if (response.status === 401 || response.status === 403) return 'ended';
     if (!response.ok) return 'silent';
     return (await response.json()).user === session.user ? 'valid' : 'ended';
   } catch {

@@ -152,9 +152,11 @@ public final class Gate {
 
   /** Returns the user of a session if it is valid, and otherwise that of the request. */
   public CompletableFuture<Requester> admit(HttpRequest request, String session) {
-    if (lacksTls(request) || usable(policy().passwords(), request).isEmpty()) {
+    Optional<ListenerSecurity> passwords = usable(policy().passwords(), request);
+    if (lacksTls(request) || passwords.isEmpty()) {
       return admit(request);
     }
+    open(passwords.get()); // a stopping node is unavailable, which is no reason for a new login
     // ACLs may name hosts, and a browser takes its cookie along to other networks.
     InetAddress from = request.peer().client();
     return sessions
