@@ -168,8 +168,9 @@ public final class NodeSecurity implements NodeDialer.Trust, AutoCloseable {
   /** How the operator makes this node's certificate a node's; only with TLS. */
   String ownRemedy() {
     return listener.tls().own().stream()
-        .findFirst()
         .map(own -> isController ? certificates.listing(own) : certificates.remedy(own))
+        .distinct()
+        .reduce((one, other) -> one + "; for its other certificate, " + other)
         .orElse("list its subject in super.users on all nodes");
   }
 

@@ -51,7 +51,7 @@ import org.scalatestplus.junit.JUnitSuite;
 @Category(Slow.class)
 public class TlsMatrixTest extends JUnitSuite {
   private static final String REJECTED = "rejected";
-  private static final Pattern ADVICE = Pattern.compile("[Aa]dd (.*) to super.users");
+  private static final Pattern ADVICE = Pattern.compile("[Aa]dd (.*?) to super.users");
   private static final ConfigDef KAFKA =
       new ConfigDef()
           .withClientSslSupport()
