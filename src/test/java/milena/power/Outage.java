@@ -58,7 +58,11 @@ final class Outage {
     if (inode instanceof Inode.File file) {
       List<byte[]> versions = file.history().possible(index, ignored);
       boolean isTorn = loss == Loss.ANY && versions.size() > 1 && random.nextInt(3) == 0;
-      files.put(path, isTorn ? torn(path, versions) : versions.get(choose(path, inode, versions)));
+      files.put(
+          path,
+          isTorn
+              ? torn(path, versions, saved(inode, versions))
+              : versions.get(choose(path, inode, versions)));
     } else {
       List<Map<String, Inode>> versions =
           ((Inode.Directory) inode).history().possible(index, ignored);
@@ -78,9 +82,14 @@ final class Outage {
     }
   }
 
+  /** How many of the first versions the ignored line would have ruled out. */
+  private int saved(Inode inode, List<?> versions) {
+    return versions.size() - inode.history().possible(index, "").size();
+  }
+
   private int choose(Path path, Inode inode, List<?> versions) {
     int last = versions.size() - 1;
-    int saved = versions.size() - inode.history().possible(index, "").size();
+    int saved = saved(inode, versions);
     int chosen =
         switch (loss) {
           case ALL -> 0;
@@ -100,7 +109,7 @@ final class Outage {
    * The length of one version, with each sector from any version between the same two truncations;
    * zeros where that one is shorter.
    */
-  private byte[] torn(Path path, List<byte[]> all) {
+  private byte[] torn(Path path, List<byte[]> all, int saved) {
     int first = random.nextInt(all.size());
     byte[] torn = new byte[all.get(first).length];
     int end = first + 1;
@@ -112,7 +121,9 @@ final class Outage {
     }
     List<byte[]> versions = all.subList(first, end);
     for (int at = 0; at < torn.length; at += SECTOR_BYTES) {
-      byte[] from = versions.get(random.nextInt(versions.size()));
+      int chosen = random.nextInt(versions.size());
+      missesIgnored |= first + chosen < saved;
+      byte[] from = versions.get(chosen);
       int count = Math.min(SECTOR_BYTES, Math.min(from.length, torn.length) - at);
       if (count > 0) {
         System.arraycopy(from, at, torn, at, count);
