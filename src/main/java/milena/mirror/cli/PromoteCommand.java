@@ -31,7 +31,7 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.utils.Time;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -120,8 +120,11 @@ final class PromoteCommand extends MirrorSubcommand {
     String obstacles;
     try {
       obstacles = obstacles(List.of(query(query, Difference[].class)), false);
-    } catch (InvalidRequestException e) {
-      obstacles = "a broker before release 0.8 can't compare the ACLs.";
+    } catch (ResourceNotFoundException noSuchSource) {
+      throw noSuchSource;
+    } catch (KafkaException | CommandFailure e) {
+      // Nothing but a missing confirmation may prevent a forced promotion.
+      obstacles = "the broker can't compare the ACLs (%s).".formatted(e.getMessage());
     }
     if (!obstacles.isEmpty()) {
       confirmation.require("Clients may get other permissions here: " + obstacles, source);
