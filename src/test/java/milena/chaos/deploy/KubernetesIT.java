@@ -362,7 +362,9 @@ public class KubernetesIT extends JUnitSuite {
     assertFalse(ann.run("topics", "list").contains("orders"));
     root.run("acls", "allow", "*", "read", "--topic", "orders", "--group", "billing");
     assertEquals(1, ann.run("consume", "orders", "-n", 1, "--group", "billing").lines().count());
-    assertTrue(scrapeBrokers().contains("consumergroup=\"billing\""));
+    // A broker computes lag only after its first scrape.
+    Await.until(
+        "Prometheus gets the lag", () -> scrapeBrokers().contains("consumergroup=\"billing\""));
 
     Command.of("sh", "-c", "echo secret | \"$@\"", "sh", root.words(), "users", "set", "carl")
         .in(root.environment())
