@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import milena.testing.Programs;
+import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
+import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -115,6 +117,7 @@ public class ImageSettingsTest extends JUnitSuite {
   }
 
   @Test
+  @Category(Slow.class)
   public void dataGoesToTheVolumeUnlessItIsElsewhere() throws Exception {
     Path root = install();
     Path volume = Files.createDirectories(root.resolve("var/lib/kafka/data"));

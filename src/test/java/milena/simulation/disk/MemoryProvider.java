@@ -219,7 +219,7 @@ final class MemoryProvider extends FileSystemProvider {
   @Override
   public <V extends FileAttributeView> V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
-    throw new UnsupportedOperationException();
+    return null; // as a file system without permissions does
   }
 
   @Override
