@@ -35,9 +35,9 @@ record AclComparison(
   void compare(List<AclBinding> ofSource) {
     Verdict verdict = verdict();
     Predicate<String> isSelectedGroup = options.groupFilter();
-    if (!hasAuthorizer && !ofSource.isEmpty()) {
+    if (!hasAuthorizer) { // the source's authorizer denies access even without an ACL
       found.add(
-          Kind.ACCESS, verdict, "", "the source has ACLs, but this cluster has no authorizer.");
+          Kind.ACCESS, verdict, "", "the source has an authorizer, but this cluster has none.");
       return;
     }
     for (AclBinding acl : ofSource) {
@@ -61,6 +61,14 @@ record AclComparison(
             "ACLs exist only here: %s. 'milena mirror start' with --acls --yes removes them.");
       }
     }
+  }
+
+  void addUnrevealed() {
+    found.add(
+        Kind.ACCESS,
+        verdict(),
+        "",
+        "the mirror's user may not read the source's ACLs, so its denials may be missing here.");
   }
 
   /** For a source that is down. Copied ACLs are as recent as the records. */

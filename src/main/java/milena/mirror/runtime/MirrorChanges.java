@@ -205,7 +205,7 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
                 .anyMatch(topic -> known.flatMap(source -> source.topic(image, topic)).isEmpty());
     if (context.hasAuthorizer() && !isShared) {
       return true;
-    } else if (acls.isEmpty()) {
+    } else if (context.hasAuthorizer() && acls.isEmpty()) {
       return false;
     }
     throw needsChoice(
@@ -216,7 +216,7 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
 
   private static KafkaException needsChoice(String obstacle) {
     return Errors.POLICY_VIOLATION.exception(
-        "The source has ACLs, but %s, or add --no-acls to mirror without them."
+        "The source uses ACLs, but %s, or add --no-acls to mirror without them."
             .formatted(obstacle));
   }
 

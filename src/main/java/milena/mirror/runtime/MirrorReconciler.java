@@ -95,10 +95,11 @@ final class MirrorReconciler {
         return;
       }
 
-      if (source.options().acls()) {
-        attempt("ACLs", () -> copyAcls(source, queries));
-      }
-      attempt("topics", () -> reconcileTopics(source, queries));
+      // A new mirror can be read at once, so it must not arrive before its denials.
+      boolean addsTopics =
+          !source.options().acls()
+              || attempt("ACLs, and so mirrors no new topic", () -> copyAcls(source, queries));
+      attempt("topics", () -> reconcileTopics(source, queries, addsTopics));
       compare(source, queries, nowMs);
     } catch (KafkaException e) {
       if (nowMs - reachedMs >= MirrorHealth.OUTAGE_MS) {
@@ -121,14 +122,17 @@ final class MirrorReconciler {
     compared = List.of();
   }
 
-  private void attempt(String subject, Runnable step) {
+  /** Returns whether the step has succeeded. */
+  private boolean attempt(String subject, Runnable step) {
     try {
       step.run();
+      return true;
     } catch (KafkaException e) {
       health.add(
           Problem.Kind.MIRROR_WARNING,
           subject,
           "cannot follow its " + subject + ": " + e.getMessage());
+      return false;
     }
   }
 
@@ -167,7 +171,7 @@ final class MirrorReconciler {
     }
   }
 
-  private void reconcileTopics(MirrorSource source, SourceQueries queries) {
+  private void reconcileTopics(MirrorSource source, SourceQueries queries, boolean addsTopics) {
     ClusterImage image = context.image();
     List<SourceTopic> all = queries.topics();
 
@@ -180,7 +184,7 @@ final class MirrorReconciler {
                         source
                             .topic(image, topic.name())
                             .map(mirror -> !mirror.config().isPromoted())
-                            .orElseGet(() -> isMissing.test(topic.name())))
+                            .orElseGet(() -> addsTopics && isMissing.test(topic.name())))
                 .toList(),
             topic -> takesKey(source, image, topic));
     health.warnAbout(

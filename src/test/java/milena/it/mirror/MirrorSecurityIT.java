@@ -224,6 +224,11 @@ public class MirrorSecurityIT extends JUnitSuite {
     MilenaCluster primary = clusters.milena(secured().topic("ledger", 1));
     MilenaCluster standby = clusters.milena(secured());
     run(primary, "root", "produce ledger entry").succeeded();
+    clusters.defineSource("primary", settings(primary, "root"));
+    try (MilenaCluster open = clusters.milena(MilenaCluster.builder().nodes(1))) {
+      assertFails(
+          1, "has no authorizer", run(open, "root", "mirror start primary --topics ledger"));
+    }
     run(primary, "root", "acls allow * read --topic ledger").succeeded();
     run(primary, "root", "acls deny bob all --topic ledger").succeeded();
     String start = "mirror start primary --topics ledger";
@@ -237,6 +242,27 @@ public class MirrorSecurityIT extends JUnitSuite {
     run(standby, "root", start).printed("The source's ACLs are copied");
     Await.until(
         "it is verified", () -> run(standby, "root", "mirror verify primary").exitCode() == 0);
+
+    // A new topic waits for its denials, and a source that hides them doesn't count as down.
+    run(primary, "root", "acls allow ann read --topic *").succeeded();
+    run(primary, "root", "acls allow ann describe --cluster").succeeded();
+    clusters.defineSource("primary", settings(primary, "ann"));
+    run(standby, "root", start + ".*").succeeded();
+    run(primary, "root", "acls delete --cluster").succeeded();
+    Await.until(
+        "health warns",
+        () -> run(standby, "root", "cluster health").output().contains("mirrors no new topic"));
+    run(primary, "root", "topics create ledger-new").succeeded();
+    Await.until(
+        "the new topic is missed",
+        () -> run(standby, "root", "mirror verify primary").output().contains("ledger-new"));
+    assertFails(1, "may not read", run(standby, "root", "mirror promote primary --all --force"));
+    assertFalse(run(standby, "root", "topics list").output().contains("ledger-new"));
+    run(primary, "root", "acls allow ann describe --cluster").succeeded();
+    Await.until(
+        "the new topic is mirrored",
+        () -> run(standby, "root", "topics list").output().contains("ledger-new"));
+    clusters.defineSource("primary", settings(primary, "root"));
 
     // The ACLs of the cluster resource are never copied.
     run(primary, "root", "acls deny bob create --cluster").succeeded();
