@@ -29,6 +29,7 @@ public class NodePortProtectionTest extends JUnitSuite {
   private static final String MAP = "listener.security.protocol.map";
   private static final String OPT_OUT = "milena.remote.firewalled";
   private static final String CONTROLLER_AUTH = "listener.name.controller.ssl.client.auth";
+  private static final String TRUSTSTORE = "ssl.truststore.location";
   private static final Map<String, String> SASL =
       Map.of(
           "sasl.enabled.mechanisms",
@@ -48,6 +49,7 @@ public class NodePortProtectionTest extends JUnitSuite {
   private static Map<String, String> file(String clients, String controller, String host) {
     Map<String, String> file = new HashMap<>(SASL);
     file.put("node.id", "1");
+    file.put(TRUSTSTORE, "authority.p12");
     file.put("process.roles", host == null ? "broker" : "broker,controller");
     file.put(
         "listeners",
@@ -61,6 +63,15 @@ public class NodePortProtectionTest extends JUnitSuite {
 
   private static Optional<String> problem(Map<String, String> file) {
     return NodePortProtection.problem(BrokerConfig.parse(file).config());
+  }
+
+  @Test
+  public void aCertificateOfAnyPublicCaIsNoAuthentication() {
+    Map<String, String> file = file("SASL_SSL", "SSL", "0.0.0.0");
+    file.remove(TRUSTSTORE);
+    assertTrue(problem(file).orElseThrow().contains("listener.name.controller." + TRUSTSTORE));
+    file.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    assertEquals(Optional.empty(), problem(file));
   }
 
   @Test

@@ -44,9 +44,32 @@ public final class NodePortProtection {
             : Stream.of(config.listeners().controller());
     return exposed
         .map(config.security()::get)
-        .filter(each -> !Protection.of(each).covers(clients))
-        .findFirst()
-        .map(weak -> message(config, weak, clients));
+        .flatMap(each -> problem(config, each, clients).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> problem(
+      BrokerConfig config, ListenerSecurity port, Protection clients) {
+    if (!Protection.of(port).covers(clients)) {
+      return Optional.of(message(config, port, clients));
+    }
+    // Anybody can get a certificate from the public CAs of the JDK's truststore.
+    boolean admitsAnybody =
+        !port.usesSasl()
+            && Stream.of(
+                    "ssl.truststore.location",
+                    "ssl.truststore.certificates",
+                    "ssl.engine.factory.class")
+                .noneMatch(port.values()::containsKey)
+            && config.layers().text("authorizer.class.name").isBlank();
+    return clients.authentication() && admitsAnybody
+        ? Optional.of(
+            "The client listeners require authentication, but on the controller listener %s, a certificate from any public CA can administer the cluster. Set %s, or authorizer.class.name. If only nodes can reach that port, set %s=true instead."
+                .formatted(
+                    port.listener(),
+                    BrokerSettings.ofListener(port.listener(), "ssl.truststore.location"),
+                    FIREWALLED))
+        : Optional.empty();
   }
 
   private static String message(BrokerConfig config, ListenerSecurity weak, Protection clients) {

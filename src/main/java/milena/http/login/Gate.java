@@ -18,6 +18,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import milena.access.Requester;
+import milena.common.ClientText;
 import milena.common.config.ListenerSecurity;
 import milena.common.config.Protection;
 import milena.http.HostNames;
@@ -25,6 +26,7 @@ import milena.http.HttpRequest;
 import milena.http.Proxies;
 import milena.http.login.Credentials.Password;
 import milena.kafka.authentication.SecureListener;
+import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,9 +144,11 @@ public final class Gate {
         requireKnownHost(request);
       }
       PortPolicy policy = policy();
-      return policy.protection().authentication()
-          ? authenticate(policy, request).thenApply(user -> required(user, policy))
-          : identify(policy.listener(), request);
+      CompletableFuture<Requester> user =
+          policy.protection().authentication()
+              ? authenticate(policy, request)
+              : identify(policy.listener(), request);
+      return user.thenApply(found -> required(found, policy));
     } catch (Rejection e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -222,8 +226,15 @@ public final class Gate {
     return cached.begin(
         key(request, by.listener()),
         () -> List.of(listener),
-        () ->
-            new Login(new Requester(listener.principal(tls, from), from, by.protocol()), 0, true));
+        () -> {
+          try {
+            return new Login(
+                new Requester(listener.principal(tls, from), from, by.protocol()), 0, true);
+          } catch (KafkaException e) {
+            report(null, from, "it gets no principal for " + service + ": " + e.getMessage());
+            return null;
+          }
+        });
   }
 
   private CompletableFuture<Requester> checkToken(
@@ -275,7 +286,8 @@ public final class Gate {
 
   private void report(String user, InetAddress from, String reason) {
     if (listeners.failures().add(user, from, reason)) {
-      LOG.info("The client at {} is rejected: {}.", from.getHostAddress(), reason);
+      LOG.info(
+          "The client at {} is rejected: {}.", from.getHostAddress(), ClientText.escaped(reason));
     }
   }
 

@@ -108,6 +108,19 @@ public class ConsoleLoginIT extends JUnitSuite {
   }
 
   @Test
+  public void aCertificateThatNoRuleNamesIsRejected() throws Exception {
+    try (DisposableBroker broker =
+        withHttp()
+            .tls()
+            .config("ssl.client.auth", "required")
+            .config("listener.name.ssl.ssl.principal.mapping.rules", "RULE:^CN=other$/other/")
+            .start()) {
+      HttpClient browser = withTls(broker.clientProperties());
+      assertEquals(401, get(browser, "https://" + address(broker) + "/api/topics").statusCode());
+    }
+  }
+
+  @Test
   public void aPasswordAndItsSessionTravelOnlyOverTls() throws Exception {
     try (DisposableBroker broker = withHttp().tls().sasl("root", "pear").start()) {
       String plain = "http://" + address(broker);
