@@ -40,7 +40,7 @@ final class DevCluster {
   private static final Pattern CONSOLE = Pattern.compile(".* the console are on \\S+:(\\d+)\\.");
 
   /** A node's log line with the URL of its schema registry; it is the last line of the start. */
-  private static final Pattern REGISTRY = Pattern.compile(".* schema registry is on (\\S+), .*");
+  private static final Pattern REGISTRY = Pattern.compile(".* schema registry is on (\\S+)\\. .*");
 
   private final int nodes;
   private final int port;
