@@ -17,8 +17,6 @@ public record AclDifference(List<AclBinding> added, List<AclBinding> removed) {
   /** Keeps a difference within one commit. Later rounds copy the rest. */
   private static final int LIST_MAX = 2_000;
 
-  private static final int MASS_DELETION_MIN = 5;
-
   private static final Set<ResourceType> COPIED_TYPES =
       Set.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID);
 
@@ -42,12 +40,6 @@ public record AclDifference(List<AclBinding> added, List<AclBinding> removed) {
         .sorted(Comparator.comparing(acl -> acl.entry().permissionType() != first))
         .limit(LIST_MAX)
         .toList();
-  }
-
-  /** Whether it removes so much of what this cluster has that the source may have lost its ACLs. */
-  public boolean isMassDeletion(ClusterImage image) {
-    return removed.size() >= MASS_DELETION_MIN
-        && 2 * removed.size() > of(image, List.of()).removed().size();
   }
 
   public int size() {

@@ -63,22 +63,14 @@ record AclComparison(
     }
   }
 
-  void addUnrevealed() {
-    found.add(
-        Kind.ACCESS,
-        verdict(),
-        "",
-        "the mirror's user may not read the source's ACLs, so its denials may be missing here.");
-  }
-
-  /** For a source that is down. Copied ACLs are as recent as the records. */
+  /** Copying may have failed before, so copied ACLs prove nothing. */
   void addUncompared() {
-    if (hasAuthorizer && !options.acls() && verdict() == Verdict.ACCEPTABLE) {
+    if (hasAuthorizer && verdict() == Verdict.ACCEPTABLE) {
       found.add(
           Kind.ACCESS,
           Verdict.ACCEPTABLE,
           "",
-          "the source's ACLs were not copied and can't be compared, so its denials may be missing here.");
+          "the source's ACLs can't be compared, so its denials may be missing here.");
     }
   }
 

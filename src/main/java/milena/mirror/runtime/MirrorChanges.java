@@ -181,7 +181,7 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
    * A mirror can be read at once, so a source's ACLs must be copied or declined before it exists.
    * Copying them is safe only if it can change nobody's access to anything else.
    *
-   * @return false if the source has none
+   * @return false if the source has no authorizer
    */
   private boolean copiesAclsByDefault(String name) {
     List<AclBinding> acls;
@@ -205,8 +205,6 @@ record MirrorChanges(MirrorContext context, SourceFiles files, RunningSources so
                 .anyMatch(topic -> known.flatMap(source -> source.topic(image, topic)).isEmpty());
     if (context.hasAuthorizer() && !isShared) {
       return true;
-    } else if (context.hasAuthorizer() && acls.isEmpty()) {
-      return false;
     }
     throw needsChoice(
         context.hasAuthorizer()

@@ -137,16 +137,7 @@ final class MirrorReconciler {
   }
 
   private void copyAcls(MirrorSource source, SourceQueries queries) {
-    AclDifference difference = AclDifference.of(context.image(), queries.acls());
-    if (difference.isMassDeletion(context.image())) {
-      health.add(
-          Problem.Kind.MIRROR_WARNING,
-          "deleted ACLs",
-          "lacks %d of the ACLs here, which are kept. If that is intended, repeat 'milena mirror start' with --acls --yes."
-              .formatted(difference.removed().size()));
-      difference = new AclDifference(difference.added(), List.of());
-    }
-    applyAcls(context, source.name(), difference);
+    applyAcls(context, source.name(), AclDifference.of(context.image(), queries.acls()));
   }
 
   static void applyAcls(MirrorContext context, String source, AclDifference difference) {

@@ -31,7 +31,6 @@ import milena.mirror.runtime.source.SourceClient;
 import milena.mirror.runtime.source.SourceRecords;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
@@ -137,8 +136,6 @@ final class SourceComparison {
       }
     } catch (SecurityDisabledException | UnsupportedVersionException hasNone) {
       return List.of();
-    } catch (AuthorizationException e) {
-      acls.addUnrevealed();
     } catch (KafkaException e) {
       acls.addUncompared();
     }

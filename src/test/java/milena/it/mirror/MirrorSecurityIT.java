@@ -211,9 +211,6 @@ public class MirrorSecurityIT extends JUnitSuite {
     try (Admin admin = Admin.create(settings(source, "root"))) {
       admin.deleteAcls(many.stream().map(AclBinding::toFilter).toList()).all().get();
     }
-    awaitOutput("mirror describe acls", "lacks 20 of the ACLs here, which are kept");
-    run(destination, "root", "acls list").printed("many19");
-    run(destination, "root", start + " --yes").succeeded();
     Await.until(
         "the ACLs are gone",
         () -> !run(destination, "root", "acls list").succeeded().contains("many"));
@@ -229,14 +226,14 @@ public class MirrorSecurityIT extends JUnitSuite {
       assertFails(
           1, "has no authorizer", run(open, "root", "mirror start primary --topics ledger"));
     }
+    run(standby, "root", "acls allow carl read --topic own").succeeded();
+    assertFails(1, "Add --acls", run(standby, "root", "mirror start primary --topics ledger"));
     run(primary, "root", "acls allow * read --topic ledger").succeeded();
     run(primary, "root", "acls deny bob all --topic ledger").succeeded();
     String start = "mirror start primary --topics ledger";
     clusters.defineSource("primary", settings(primary, "ann"));
     assertFails(1, "may not read them", run(standby, "root", start));
     clusters.defineSource("primary", settings(primary, "root"));
-    run(standby, "root", "acls allow carl read --topic own").succeeded();
-    assertFails(1, "Add --acls to accept that", run(standby, "root", start));
     run(standby, "root", "acls delete --topic own").succeeded();
 
     run(standby, "root", start).printed("The source's ACLs are copied");
@@ -256,7 +253,8 @@ public class MirrorSecurityIT extends JUnitSuite {
     Await.until(
         "the new topic is missed",
         () -> run(standby, "root", "mirror verify primary").output().contains("ledger-new"));
-    assertFails(1, "may not read", run(standby, "root", "mirror promote primary --all --force"));
+    assertFails(
+        1, "can't be compared", run(standby, "root", "mirror promote primary --all --force"));
     assertFalse(run(standby, "root", "topics list").output().contains("ledger-new"));
     run(primary, "root", "acls allow ann describe --cluster").succeeded();
     Await.until(
@@ -276,11 +274,12 @@ public class MirrorSecurityIT extends JUnitSuite {
     run(standby, "root", promote + " --force --yes").succeeded();
     run(standby, "root", "mirror adopt primary --topics ledger").succeeded();
     primary.stopNode(primary.controllerId());
-    assertFails(1, "were not copied", run(standby, "root", promote + " --force"));
+    assertFails(1, "can't be compared", run(standby, "root", promote + " --force"));
     primary.startStoppedNodes();
     run(standby, "root", start).printed("The source's ACLs are copied");
     primary.killNode(primary.controllerId());
-    run(standby, "root", promote + " --force").succeeded();
+    assertFails(1, "can't be compared", run(standby, "root", promote + " --force"));
+    run(standby, "root", promote + " --force --yes").succeeded();
     run(standby, "ann", "consume ledger").printed("entry");
     assertEquals(1, run(standby, "bob", "consume ledger").exitCode());
     standby.close();
