@@ -160,7 +160,8 @@ public class ReleasedDataIT extends JUnitSuite {
 
   @Test
   public void aBackupOfRelease03IsRestored() throws Exception {
-    restoresBackup("0.3/1-stop.zip");
+    // That release encrypted all topics of a backup with one key, which needs consent.
+    restoresBackup("0.3/1-stop.zip", "--yes");
   }
 
   @Test
@@ -183,7 +184,7 @@ public class ReleasedDataIT extends JUnitSuite {
     restoresBackup("0.7/1-stop.zip");
   }
 
-  private void restoresBackup(String archive) throws Exception {
+  private void restoresBackup(String archive, String... options) throws Exception {
     Path directory = folder.getRoot().toPath();
     unpack(archive, directory);
     Path config =
@@ -201,7 +202,10 @@ public class ReleasedDataIT extends JUnitSuite {
                 "milena.encryption.key-file=" + directory.resolve(StoredTiers.KEY_FILE),
                 "log.dirs=" + directory.resolve("restored")));
     String backup = directory.resolve(StoredTiers.BACKUP).toString();
-    StoredTiers.milena("restore", backup, "--config", config.toString());
+    List<String> command =
+        new ArrayList<>(List.of("restore", backup, "--config", config.toString()));
+    command.addAll(List.of(options));
+    StoredTiers.milena(command.toArray(String[]::new));
     try (MilenaNode node = MilenaNode.builder().configFile(config).start()) {
       List<String> records = recordsOf(Files.readAllLines(directory.resolve(StoredCluster.FACTS)));
       assertFalse(records.isEmpty());
