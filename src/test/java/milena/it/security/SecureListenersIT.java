@@ -79,7 +79,7 @@ public class SecureListenersIT extends JUnitSuite {
   private static final String MODULES = "org.apache.kafka.common.security.";
   private static final String ANN = " required username=\"ann\" password=\"apple\"";
   private static final ConfigResource BROKER = new ConfigResource(ConfigResource.Type.BROKER, "1");
-  private static final String USERS = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
+  private static final String USERS = "listener.name.sasl_ssl.plain.sasl.jaas.config";
   private static HttpClient browser;
   private static final List<Login> LOGINS = new ArrayList<>(List.of(new Login("SSL", "")));
 
