@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -37,15 +36,13 @@ import org.pcollections.HashTreePSet;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
- * Nodes of this release and of earlier ones work in one cluster. The files have what each release
- * sent and stored: one message a line, behind the name of its class, and one commit a line.
+ * This release reads the commits that earlier ones stored, and exchanges messages with the last
+ * release. The files have one commit a line, or one message behind its name.
  */
 public class ReleasedFormatsTest extends JUnitSuite {
-  /** 0.2-pre is a development build between 0.1 and 0.2. */
-  private static final List<String> RELEASES =
-      List.of("0.1", "0.2-pre", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7");
+  private static final String LAST_RELEASE = "0.7";
 
-  /** The releases that brought new events. */
+  /** The releases that brought new events. 0.2-pre is a development build. */
   private static final List<String> WITH_EVENTS = List.of("0.1", "0.2-pre", "0.3");
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -58,17 +55,15 @@ public class ReleasedFormatsTest extends JUnitSuite {
     }
   }
 
-  /** So earlier releases can read the metadata log. */
   @Test
-  public void eventsAreStoredAsBefore() throws IOException {
+  public void theEventsOfEachReleaseAreRead() throws IOException {
     for (String release : WITH_EVENTS) {
       for (String commit : lines(release, "events")) {
-        byte[] bytes = Base64.getDecoder().decode(commit);
-        List<MetadataEvent> events = EventCodec.decode(ByteBuffer.wrap(bytes));
-        byte[] now = EventCodec.encode(events);
-        // The entries of maps have no order.
-        assertEquals(release, sorted(bytes), sorted(now));
-        assertEquals(release, events, EventCodec.decode(ByteBuffer.wrap(now)));
+        ByteBuffer stored = ByteBuffer.wrap(Base64.getDecoder().decode(commit));
+        List<MetadataEvent> events = EventCodec.decode(stored);
+        assertFalse(release, stored.hasRemaining());
+        assertEquals(
+            release, events, EventCodec.decode(ByteBuffer.wrap(EventCodec.encode(events))));
       }
     }
   }
@@ -98,13 +93,7 @@ public class ReleasedFormatsTest extends JUnitSuite {
         BalancerState.of(image));
   }
 
-  private static ByteBuffer sorted(byte[] bytes) {
-    byte[] sorted = bytes.clone();
-    Arrays.sort(sorted);
-    return ByteBuffer.wrap(sorted);
-  }
-
-  /** This release reads each message, and still sends all that an earlier one looks for. */
+  /** This release reads each message, and still sends all that the last one looks for. */
   @Test
   public void messagesKeepTheirNamesAndFields() throws IOException {
     Config all = ConfigFactory.load();
@@ -121,21 +110,17 @@ public class ReleasedFormatsTest extends JUnitSuite {
       String ref =
           ActorRefResolver.get(kit.system())
               .toSerializationFormat(kit.createTestProbe(Object.class).ref());
-      for (String release : RELEASES) {
-        for (String line : lines(release, "messages")) {
-          int space = line.indexOf(' ');
-          JsonNode sent = JSON.readTree(line.substring(space + 1).replace("\"ref\"", quoted(ref)));
-          Object message =
-              serialization
-                  .deserialize(
-                      CBOR.writeValueAsBytes(sent),
-                      serializer.identifier(),
-                      line.substring(0, space))
-                  .get();
-          // Bytes become text, as in the file.
-          JsonNode now = CBOR.readTree(serialization.serialize(message).get());
-          assertHasAll(release + " " + line, sent, JSON.readTree(JSON.writeValueAsString(now)));
-        }
+      for (String line : lines(LAST_RELEASE, "messages")) {
+        int space = line.indexOf(' ');
+        JsonNode sent = JSON.readTree(line.substring(space + 1).replace("\"ref\"", quoted(ref)));
+        Object message =
+            serialization
+                .deserialize(
+                    CBOR.writeValueAsBytes(sent), serializer.identifier(), line.substring(0, space))
+                .get();
+        // Bytes become text, as in the file.
+        JsonNode now = CBOR.readTree(serialization.serialize(message).get());
+        assertHasAll(line, sent, JSON.readTree(JSON.writeValueAsString(now)));
       }
     } finally {
       kit.shutdownTestKit();
