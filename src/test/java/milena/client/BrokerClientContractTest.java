@@ -17,8 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -89,6 +91,7 @@ public class BrokerClientContractTest extends JUnitSuite {
   private BrokerClient client;
   private Runnable closeClient = () -> {};
   private ActorSystem system;
+  private final Set<Integer> fenced = ConcurrentHashMap.newKeySet();
 
   @Parameterized.Parameters(name = "{0}")
   public static Transport[] transports() {
@@ -107,7 +110,7 @@ public class BrokerClientContractTest extends JUnitSuite {
           case NETWORK_CLIENT_OF_COMMANDS ->
               byAddress(new DirectBrokerClient(Utils.mkProperties(settings())));
           case REMOTING -> remoting();
-          case IN_PROCESS -> new MemberLink(null, null, local(), "test");
+          case IN_PROCESS -> new MemberLink(null, null, local(ScriptedBroker.ID), "test");
         };
     await(client.call(BrokerClient.ANY, new MetadataRequestData(), VERSION, LONG));
   }
@@ -175,6 +178,12 @@ public class BrokerClientContractTest extends JUnitSuite {
   @Test
   public void callsToALostBrokerFailAndAreRetriable() throws Exception {
     assumeConnection();
+    if (transport == Transport.REMOTING) {
+      // A crashed broker is fenced long before it leaves the actor cluster.
+      fenced.add(ScriptedBroker.ID);
+      assertFails(RetriableException.class, call(new JoinGroupRequestData(), LONG));
+      fenced.clear();
+    }
     List<CompletionStage<?>> calls = new ArrayList<>(List.of(heldCall()));
     for (int k = 0; k < 10; k++) {
       calls.add(call(new JoinGroupRequestData(), LONG));
@@ -268,14 +277,9 @@ public class BrokerClientContractTest extends JUnitSuite {
     return opened.to(List.of(new Node(ScriptedBroker.ID, ScriptedBroker.HOST, broker.port())));
   }
 
-  private LocalBroker local() {
+  private LocalBroker local(int id) {
     return new LocalBroker(
-        ScriptedBroker.ID,
-        null,
-        (clientId, version, request) -> broker.handle(request),
-        0,
-        null,
-        null);
+        id, null, (clientId, version, request) -> broker.handle(request), 0, null, null);
   }
 
   /** The link and the gateway are actors of a cluster with one member. */
@@ -294,7 +298,8 @@ public class BrokerClientContractTest extends JUnitSuite {
     Cluster cluster = Cluster.get(system);
     cluster.join(cluster.selfAddress());
     Await.until("the member is up", () -> cluster.selfMember().status() == MemberStatus.up());
-    ActorRef<StreamMessage> gateway = Adapter.spawnAnonymous(system, StreamGateway.create(local()));
+    ActorRef<StreamMessage> gateway =
+        Adapter.spawnAnonymous(system, StreamGateway.create(local(ScriptedBroker.ID)));
     Adapter.spawn(
         system,
         Behaviors.<Ask>receiveMessage(
@@ -308,6 +313,9 @@ public class BrokerClientContractTest extends JUnitSuite {
     PendingResponses pending = new PendingResponses();
     closeClient = system::terminate;
     return new MemberLink(
-        Adapter.spawnAnonymous(system, StreamLink.create(pending)), pending, null, "test");
+        Adapter.spawnAnonymous(system, StreamLink.create(pending, fenced::contains)),
+        pending,
+        local(ScriptedBroker.ID + 1),
+        "test");
   }
 }

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.IntPredicate;
 import milena.broker.membership.ClusterMember;
 import milena.broker.membership.CommittedDowning;
 import milena.broker.membership.FastGossip;
@@ -34,6 +35,7 @@ import milena.broker.raft.MetadataLog;
 import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.group.GroupPlugins;
+import milena.metadata.BrokerImage;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PreviousStop;
 import milena.metadata.TieredTopics;
@@ -353,7 +355,13 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private Behavior<Command> onServeStreams(ServeStreams serve) {
     spawn(StreamGateway.create(serve.broker()), StreamGateway.NAME);
     PendingResponses responses = new PendingResponses();
-    ActorRef<StreamLink.Command> others = spawn(StreamLink.create(responses), StreamLink.NAME);
+    IntPredicate isFenced =
+        id -> {
+          BrokerImage other = core.images().current().brokers().get(id);
+          return other == null || other.fenced();
+        };
+    ActorRef<StreamLink.Command> others =
+        spawn(StreamLink.create(responses, isFenced), StreamLink.NAME);
     serve
         .link()
         .complete(new MemberLink(others, responses, serve.broker(), "node-" + config.nodeId()));

@@ -23,7 +23,7 @@ public record CurrentLink(Supplier<Optional<BrokerLink>> present, BooleanSupplie
   public <T> CompletionStage<T> delegate(Function<BrokerLink, CompletionStage<T>> ask) {
     if (hasEnded.getAsBoolean()) {
       return CompletableFuture.failedFuture(
-          new BrokerNotAvailableException("The node or client that this stream uses has ended"));
+          new BrokerNotAvailableException("The node that this stream uses has ended"));
     }
     return present
         .get()

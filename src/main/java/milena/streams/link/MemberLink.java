@@ -10,11 +10,9 @@ import milena.client.Calls;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Links a member of the actor cluster to the brokers. It calls its own node's broker directly, and
- * all others through their gateways.
+ * Links a broker to all brokers. It calls itself directly, and all others through their gateways.
  *
  * @param responses the pending responses of {@code others}
- * @param own null if this member is not a broker
  * @param clientId the client id that brokers see
  */
 public record MemberLink(
@@ -26,11 +24,8 @@ public record MemberLink(
   /** Additional time for the network, beyond the broker's timeout. */
   private static final Duration NETWORK_TIME = Duration.ofSeconds(5);
 
-  /** However long a read may wait, the link soon checks whether its broker was fenced. */
-  private static final int READ_GRACE_MAX_MS = 500;
-
   private boolean isOwn(int broker) {
-    return own != null && (broker == own.id() || broker == ANY);
+    return broker == own.id() || broker == ANY;
   }
 
   @Override
@@ -47,7 +42,7 @@ public record MemberLink(
     }
     short api = request.apiKey();
     ByteString payload = Payloads.of(new Payloads.Call(clientId, version, request));
-    return Calls.within(timeout, send(broker, payload, Duration.ZERO, timeout))
+    return Calls.within(timeout, send(broker, payload, timeout))
         .thenApply(bytes -> Payloads.called(bytes, api, version));
   }
 
@@ -55,11 +50,7 @@ public record MemberLink(
   public CompletionStage<ReadResponse> read(int broker, ReadRequest request) {
     return isOwn(broker)
         ? own.read(request)
-        : send(
-                broker,
-                Payloads.of(request),
-                Duration.ofMillis(Math.min(request.maxWaitMs(), READ_GRACE_MAX_MS)),
-                NETWORK_TIME.plusMillis(request.maxWaitMs()))
+        : send(broker, Payloads.of(request), NETWORK_TIME.plusMillis(request.maxWaitMs()))
             .thenApply(Payloads::readResponse);
   }
 
@@ -67,18 +58,13 @@ public record MemberLink(
   public CompletionStage<WriteResponse> write(int broker, WriteRequest request) {
     return isOwn(broker)
         ? own.write(request)
-        : send(
-                broker,
-                Payloads.of(request),
-                Duration.ZERO,
-                NETWORK_TIME.plusMillis(request.timeoutMs()))
+        : send(broker, Payloads.of(request), NETWORK_TIME.plusMillis(request.timeoutMs()))
             .thenApply(Payloads::writeResponse);
   }
 
-  private CompletableFuture<ByteString> send(
-      int broker, ByteString request, Duration grace, Duration timeout) {
+  private CompletableFuture<ByteString> send(int broker, ByteString request, Duration timeout) {
     CompletableFuture<ByteString> done = responses.next();
-    others.tell(new StreamLink.Send(broker, request, grace, timeout, done));
+    others.tell(new StreamLink.Send(broker, request, timeout, done));
     return done;
   }
 }

@@ -22,8 +22,7 @@ import org.apache.kafka.common.utils.Utils;
  * <pre>
  *   call    0 | api (2) | version (2) | client id length (2) | it | Kafka's message
  *   read    1 | topic id (16) | partition (4) | offset (8) | max bytes (4) | max wait (4)
- *             | committed only (1) | leader epoch (4; since 0.5, ignored before)
- *             | includes waiting records (1; since 0.7, ignored before)
+ *             | committed only (1) | leader epoch (4) | includes waiting records (1)
  *   write   2 | topic id (16) | partition (4) | acks (2) | timeout (4) | the batch
  *   in a transaction
  *           3 | transactional id length (2) | it | as write from the topic id on
@@ -92,8 +91,8 @@ final class Payloads {
             from.getInt(),
             from.getInt(),
             from.get() != 0,
-            from.hasRemaining() ? from.getInt() : -1,
-            from.hasRemaining() && from.get() != 0);
+            from.getInt(),
+            from.get() != 0);
       case WRITE:
         return write(null, from);
       case TRANSACTIONAL_WRITE:

@@ -15,8 +15,8 @@ import milena.streams.link.StreamMessage.Response;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Serves streams of other members of the actor cluster: parses requests, passes them to the {@link
- * LocalBroker}, and sends the responses. It only stores incomplete requests.
+ * Serves the streams of other brokers: parses requests, passes them to the {@link LocalBroker}, and
+ * sends the responses. It only stores incomplete requests.
  */
 public final class StreamGateway extends AbstractBehavior<StreamMessage> {
   /** The actor's name, by which others find it and which the remoting settings use. */

@@ -19,17 +19,12 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import akka.util.ByteString;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import milena.streams.link.StreamMessage.Ask;
 import milena.streams.link.StreamMessage.Response;
-import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
 
 /**
  * Sends a node's requests to the brokers' gateways, which it finds among the members of the actor
@@ -43,22 +38,10 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
 
   private static final String BROKER = "broker-";
   private static final Duration CHECK = Duration.ofMillis(200);
-  private static final short INQUIRY_VERSION = 12;
-  private static final Duration INQUIRY_TIMEOUT = PendingRequests.TIMEOUT;
 
   public sealed interface Command {}
 
-  /**
-   * @param broker its id, or {@link BrokerLink#ANY}
-   * @param grace expected time of the broker's work
-   * @param timeout timeout of the response
-   */
-  record Send(
-      int broker,
-      ByteString request,
-      Duration grace,
-      Duration timeout,
-      CompletableFuture<ByteString> done)
+  record Send(int broker, ByteString request, Duration timeout, CompletableFuture<ByteString> done)
       implements Command {}
 
   private record Arrived(StreamMessage message) implements Command {}
@@ -69,9 +52,6 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
     INSTANCE
   }
 
-  /** The brokers that are not fenced, according to one of them. */
-  private record InService(Set<Integer> brokers) implements Command {}
-
   private final Cluster cluster;
   private final ActorRefResolver resolver;
   private final ActorRef<StreamMessage> responses;
@@ -80,12 +60,15 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
   private final PendingRequests outstanding = new PendingRequests();
   private final PendingResponses open;
   private final TimerScheduler<Command> timers;
-  private boolean isInquiring;
-  private int turn;
+  private final IntPredicate isFenced;
 
   private StreamLink(
-      ActorContext<Command> context, TimerScheduler<Command> timers, PendingResponses open) {
+      ActorContext<Command> context,
+      TimerScheduler<Command> timers,
+      PendingResponses open,
+      IntPredicate isFenced) {
     super(context);
+    this.isFenced = isFenced;
     this.open = open;
     this.cluster = Cluster.get(context.getSystem());
     this.resolver = ActorRefResolver.get(context.getSystem());
@@ -106,10 +89,11 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
    * Creates the link of an actor system that has joined the cluster or is joining it.
    *
    * @param open the pending responses, which fail when the link ends
+   * @param isFenced takes a broker's id
    */
-  public static Behavior<Command> create(PendingResponses open) {
+  public static Behavior<Command> create(PendingResponses open, IntPredicate isFenced) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new StreamLink(context, timers, open)));
+        context -> Behaviors.withTimers(timers -> new StreamLink(context, timers, open, isFenced)));
   }
 
   @Override
@@ -119,19 +103,18 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
         .onMessage(Arrived.class, this::onArrived)
         .onMessage(Changed.class, changed -> onChanged())
         .onMessage(Check.class, due -> onCheck())
-        .onMessage(InService.class, this::onInService)
         .onSignal(PostStop.class, stop -> onStop())
         .build();
   }
 
   private Behavior<Command> onSend(Send send) {
-    int broker = send.broker() == BrokerLink.ANY ? anyBroker() : send.broker();
-    ActorRef<StreamMessage> gateway = gateways.get(broker);
+    ActorRef<StreamMessage> gateway = gateways.get(send.broker());
     if (gateway == null) {
       send.done().completeExceptionally(PendingRequests.lost(send.broker()));
       return this;
     }
-    long id = outstanding.add(broker, System.nanoTime(), send.grace(), send.timeout(), send.done());
+    long id =
+        outstanding.add(send.broker(), System.nanoTime() + send.timeout().toNanos(), send.done());
     checkSoon();
     int parts = StreamMessage.partsOf(send.request());
     for (int part = 0; part < parts; part++) {
@@ -140,18 +123,9 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
     return this;
   }
 
-  /** Takes brokers in turn, preferring those that are not suspected. */
-  private int anyBroker() {
-    List<Integer> known = new ArrayList<>(gateways.keySet());
-    if (!known.stream().allMatch(outstanding::isSuspect)) {
-      known.removeIf(outstanding::isSuspect);
-    }
-    return known.isEmpty() ? BrokerLink.ANY : known.get(Math.floorMod(turn++, known.size()));
-  }
-
   private Behavior<Command> onArrived(Arrived arrived) {
     if (arrived.message() instanceof Response response) {
-      outstanding.arrived(response, System.nanoTime());
+      outstanding.arrived(response);
     }
     return this;
   }
@@ -188,8 +162,7 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
       for (int broker : runs.keySet()) {
         if (!runs.get(broker).equals(now.get(broker))) {
           gateways.remove(broker);
-          outstanding.forget(broker);
-          outstanding.failAllOf(broker);
+          outstanding.failAllOf(id -> id == broker);
         }
       }
       now.forEach(
@@ -204,62 +177,11 @@ public final class StreamLink extends AbstractBehavior<StreamLink.Command> {
 
   private Behavior<Command> onCheck() {
     check();
-    long now = System.nanoTime();
-    outstanding.failLate(now);
-    Set<Integer> quiet = outstanding.quiet(now);
-    if (!quiet.isEmpty() && !isInquiring) {
-      inquire(quiet);
-    }
+    outstanding.failLate(System.nanoTime());
+    // The controller detects a crash long before the members of the actor cluster agree on it.
+    outstanding.failAllOf(isFenced);
     if (!outstanding.isEmpty()) {
       checkSoon();
-    }
-    return this;
-  }
-
-  /**
-   * Asks another broker which ones are in service: the controller detects a crash long before the
-   * actor cluster's members agree on it.
-   */
-  private void inquire(Set<Integer> quiet) {
-    List<Integer> others = new ArrayList<>(gateways.keySet());
-    others.removeAll(quiet);
-    if (others.isEmpty()) {
-      // All brokers are slow; include the suspected ones.
-      others.addAll(gateways.keySet());
-    }
-    if (others.isEmpty()) {
-      return;
-    }
-    int other = others.get(Math.floorMod(turn++, others.size()));
-    isInquiring = true;
-    MetadataRequestData request = new MetadataRequestData().setTopics(List.of());
-    ActorRef<Command> self = getContext().getSelf();
-    CompletableFuture<ByteString> response = new CompletableFuture<>();
-    response
-        .thenApply(bytes -> Payloads.called(bytes, request.apiKey(), INQUIRY_VERSION))
-        .whenComplete(
-            (told, failure) -> {
-              Set<Integer> inService = new HashSet<>();
-              if (failure == null) {
-                ((MetadataResponseData) told)
-                    .brokers()
-                    .forEach(broker -> inService.add(broker.nodeId()));
-              }
-              self.tell(new InService(inService));
-            });
-    Payloads.Call call = new Payloads.Call("streams-link", INQUIRY_VERSION, request);
-    onSend(new Send(other, Payloads.of(call), Duration.ZERO, INQUIRY_TIMEOUT, response));
-  }
-
-  /** Fails requests to fenced brokers, so that they are sent to the new leaders. */
-  private Behavior<Command> onInService(InService inService) {
-    isInquiring = false;
-    if (!inService.brokers().isEmpty()) {
-      for (int broker : outstanding.quiet(System.nanoTime())) {
-        if (!inService.brokers().contains(broker)) {
-          outstanding.failAllOf(broker);
-        }
-      }
     }
     return this;
   }

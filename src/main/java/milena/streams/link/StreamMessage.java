@@ -4,9 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.util.ByteString;
 
 /**
- * A message between an application's link and a broker's gateway carries a part of a request or
- * response in the format of {@link Payloads}. Parts fit the frames of Akka's remoting and are sent
- * in order.
+ * A message between one broker's link and another's gateway carries a part of a request or response
+ * in the format of {@link Payloads}. Parts fit the frames of Akka's remoting and are sent in order.
  */
 public sealed interface StreamMessage {
   /** Size of a part, well below {@code maximum-large-frame-size}. */

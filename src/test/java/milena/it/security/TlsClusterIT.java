@@ -7,6 +7,10 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
+import akka.actor.ActorSystem;
+import akka.stream.javadsl.Source;
+import akka.testkit.javadsl.TestKit;
+import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,12 +21,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import milena.common.Problems;
 import milena.it.fixture.Await;
 import milena.it.fixture.LocalNodes;
 import milena.node.CannotStart;
 import milena.node.FreePorts;
+import milena.streams.ProducerSettings;
+import milena.streams.javadsl.Producer;
 import milena.testing.LogLines;
 import milena.testing.Slow;
 import milena.testing.TestCertificate;
@@ -38,6 +45,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -170,11 +178,7 @@ public class TlsClusterIT extends JUnitSuite {
     Map<String, Object> client = new HashMap<>(admin.settings());
     client.put("security.protocol", "SSL");
     client.put("bootstrap.servers", nodes.broker(1));
-    AclBinding acl =
-        new AclBinding(
-            new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
-            new AccessControlEntry(
-                "User:CN=n2", "*", AclOperation.CLUSTER_ACTION, AclPermissionType.ALLOW));
+    AclBinding acl = clusterActionFor("User:CN=n2");
     nodes.start(1);
     try (Admin operator = Admin.create(client)) {
       operator.createAcls(List.of(acl)).all().get();
@@ -193,6 +197,58 @@ public class TlsClusterIT extends JUnitSuite {
       Await.until(
           "the broker is fenced", () -> operator.describeCluster().nodes().get().size() == 1);
     }
+  }
+
+  /** On the inter-broker listener, nothing distinguishes a broker from an anonymous client. */
+  @Test
+  public void streamsInANodeHaveMoreRightsThanItsReplicationPrincipal() throws Exception {
+    TestCertificate shared = authority.issue("CN=node", names("127.0.0.1"));
+    Map<String, String> settings = shared.settings();
+    settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:SSL");
+    settings.put(
+        "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    settings.put("super.users", "User:ANONYMOUS");
+    configure(1, settings);
+    nodes.start(1);
+    Map<String, Object> anonymous = Map.of("bootstrap.servers", nodes.broker(1));
+    try (Admin admin = Admin.create(anonymous)) {
+      admin.createAcls(List.of(clusterActionFor("User:ANONYMOUS"))).all().get();
+      admin.createTopics(List.of(new NewTopic("orders", 1, (short) 1))).all().get();
+    }
+    nodes.node(1).close();
+    settings.put("super.users", "User:CN=node");
+    configure(1, settings);
+    configure(2, settings);
+    nodes.start(1, 2);
+
+    ProducerRecord<String, String> order = new ProducerRecord<>("orders", "a");
+    StringSerializer text = new StringSerializer();
+    ActorSystem system =
+        ActorSystem.create(
+            "program",
+            ConfigFactory.parseString("akka.actor.provider = local")
+                .withFallback(ConfigFactory.load()));
+    try (var client = new KafkaProducer<>(anonymous, text, text)) {
+      Source.single(order)
+          .runWith(
+              Producer.plainSink(ProducerSettings.create(nodes.node(2).brokers(), text, text)),
+              system)
+          .toCompletableFuture()
+          .get(1, TimeUnit.MINUTES);
+
+      Throwable denied =
+          Assert.assertThrows(ExecutionException.class, () -> client.send(order).get()).getCause();
+      assertTrue(denied.toString(), denied instanceof AuthorizationException);
+    } finally {
+      TestKit.shutdownActorSystem(system);
+    }
+  }
+
+  private static AclBinding clusterActionFor(String principal) {
+    return new AclBinding(
+        new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+        new AccessControlEntry(
+            principal, "*", AclOperation.CLUSTER_ACTION, AclPermissionType.ALLOW));
   }
 
   @Test

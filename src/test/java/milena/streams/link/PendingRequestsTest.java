@@ -6,7 +6,6 @@ import static org.junit.Assert.assertTrue;
 
 import akka.util.ByteString;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import milena.streams.link.StreamMessage.Response;
@@ -16,9 +15,9 @@ import org.junit.Assert;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Pending requests to brokers, one of which is silent. */
+/** How pending requests to other brokers end. */
 public class PendingRequestsTest extends JUnitSuite {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final long DEADLINE = ms(5_000);
   private static final ByteString BYTES = ByteString.fromString("it");
 
   private final PendingRequests outstanding = new PendingRequests();
@@ -39,9 +38,9 @@ public class PendingRequestsTest extends JUnitSuite {
   public void responsesCompleteTheirRequests() {
     CompletableFuture<ByteString> first = new CompletableFuture<>();
     CompletableFuture<ByteString> second = new CompletableFuture<>();
-    outstanding.add(1, 0, Duration.ZERO, TIMEOUT, first);
-    long id = outstanding.add(1, 0, Duration.ZERO, TIMEOUT, second);
-    outstanding.arrived(respond(id), ms(1));
+    outstanding.add(1, DEADLINE, first);
+    long id = outstanding.add(1, DEADLINE, second);
+    outstanding.arrived(respond(id));
     assertEquals(BYTES, second.join());
     assertFalse(first.isDone());
     assertFalse(outstanding.isEmpty());
@@ -50,54 +49,22 @@ public class PendingRequestsTest extends JUnitSuite {
   @Test
   public void lateResponsesAreIgnored() {
     CompletableFuture<ByteString> requested = new CompletableFuture<>();
-    long id = outstanding.add(1, 0, Duration.ZERO, TIMEOUT, requested);
+    long id = outstanding.add(1, DEADLINE, requested);
     outstanding.failLate(ms(4_999));
     assertFalse(requested.isDone());
     outstanding.failLate(ms(5_001));
-    outstanding.arrived(respond(id), ms(5_002));
+    outstanding.arrived(respond(id));
     assertEquals(TimeoutException.class, causeOf(requested));
     assertTrue(outstanding.isEmpty());
-  }
-
-  @Test
-  public void aBrokerWithoutRequestsIsNotSuspected() {
-    assertEquals(Set.of(), outstanding.quiet(ms(60_000)));
-    outstanding.add(1, ms(0), Duration.ofMillis(500), TIMEOUT, new CompletableFuture<>());
-    assertEquals("it may take its time", Set.of(), outstanding.quiet(ms(900)));
-    assertEquals(Set.of(1), outstanding.quiet(ms(1_001)));
-  }
-
-  @Test
-  public void aBrokerThatRespondsToOthersIsNotSuspected() {
-    // A write waits for a follower while reads continue.
-    outstanding.add(1, 0, Duration.ZERO, TIMEOUT, new CompletableFuture<>());
-    long id = outstanding.add(1, ms(800), Duration.ZERO, TIMEOUT, new CompletableFuture<>());
-    outstanding.arrived(respond(id), ms(900));
-    assertEquals(Set.of(), outstanding.quiet(ms(1_300)));
-    assertEquals(Set.of(1), outstanding.quiet(ms(1_401)));
-  }
-
-  @Test
-  public void suspicionEndsWithAResponseOrARestart() {
-    long id = outstanding.add(1, 0, Duration.ZERO, TIMEOUT, new CompletableFuture<>());
-    outstanding.add(2, 0, Duration.ZERO, TIMEOUT, new CompletableFuture<>());
-    outstanding.quiet(ms(600));
-    outstanding.failAllOf(2);
-    assertTrue(outstanding.isSuspect(1));
-    assertTrue("also when it owes nothing any more", outstanding.isSuspect(2));
-    outstanding.arrived(respond(id), ms(700));
-    assertFalse(outstanding.isSuspect(1));
-    outstanding.forget(2);
-    assertFalse(outstanding.isSuspect(2));
   }
 
   @Test
   public void requestsToALostBrokerFailAtOnce() {
     CompletableFuture<ByteString> ofLost = new CompletableFuture<>();
     CompletableFuture<ByteString> ofOther = new CompletableFuture<>();
-    outstanding.add(1, 0, Duration.ZERO, TIMEOUT, ofLost);
-    outstanding.add(2, 0, Duration.ZERO, TIMEOUT, ofOther);
-    outstanding.failAllOf(1);
+    outstanding.add(1, DEADLINE, ofLost);
+    outstanding.add(2, DEADLINE, ofOther);
+    outstanding.failAllOf(broker -> broker == 1);
     assertEquals(DisconnectException.class, causeOf(ofLost));
     assertFalse(ofOther.isDone());
   }
