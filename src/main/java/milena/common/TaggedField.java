@@ -27,7 +27,7 @@ public enum TaggedField {
 
   /**
    * Response partition, three longs: the end of remote storage, and the bounds of a gap in it. The
-   * field replaces {@link #TIERED_END}, so that a follower of an earlier release deletes nothing.
+   * field replaces {@link #TIERED_END}.
    */
   TIERED_GAP(ApiKeys.FETCH, 10_002),
   /** Response partition for a mirror, one long: the topic's delay, if it has one. */
@@ -35,7 +35,7 @@ public enum TaggedField {
 
   /**
    * Request partition: a consumer's offset as a long, then its host and client id. Response
-   * partition, nine or more longs: the leader's measurements of that consumer.
+   * partition, ten or more longs: the leader's measurements of that consumer.
    */
   CONSUMER_STATS(ApiKeys.LIST_OFFSETS, 10_000),
 

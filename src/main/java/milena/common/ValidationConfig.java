@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 public record ValidationConfig(Check key, Check value, List<String> subjects, boolean rejects) {
 
-  public static final String PREFIX = "milena.schema.";
+  private static final String PREFIX = "milena.schema.";
   public static final String KEY = PREFIX + "key";
   public static final String VALUE = PREFIX + "value";
   public static final String SUBJECTS = PREFIX + "subjects";

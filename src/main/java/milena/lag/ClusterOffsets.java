@@ -274,7 +274,7 @@ public final class ClusterOffsets {
     return sizes;
   }
 
-  /** Fetches the leaders' measurements of consumers. Earlier releases return none. */
+  /** Fetches the leaders' measurements of consumers. Apache Kafka returns none. */
   public CompletionStage<Map<TopicPartition, ConsumerStats>> paces(
       Map<TopicPartition, ConsumerStatsRequest> readers) {
     return ask(

@@ -43,7 +43,7 @@ public sealed interface BrokerEvent extends MetadataEvent {
 
   /**
    * Replaces a broker's {@link Degradation}s, which outlast its restarts; an empty map ends them.
-   * The broker may be unknown, since release 0.5 keeps this event when it unregisters one.
+   * The broker may be unknown, since release 0.5 kept this event when it unregistered one.
    */
   record DegradationsReplaced(int brokerId, Map<Uuid, Degradation> degradations)
       implements BrokerEvent {

@@ -13,7 +13,7 @@ import org.apache.kafka.common.Uuid;
  * @param clusterId the cluster that its log directories name, if any
  * @param listeners advertised endpoints by listener name
  * @param directories ids of its online log directories
- * @param histories of these directories; earlier releases send none
+ * @param histories of these directories
  */
 public record BrokerIdentity(
     int id,

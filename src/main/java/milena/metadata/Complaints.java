@@ -9,9 +9,8 @@ import org.apache.kafka.common.Uuid;
  * repeats the stalls of the last two {@linkplain #unitMs units}, so a new controller needs only
  * one.
  *
- * @param responsive the leaders from which bytes have arrived in the last unit; null before release
- *     0.7
- * @param idle the other leaders whose responses are not due yet; null before release 0.7
+ * @param responsive the leaders from which bytes have arrived in the last unit
+ * @param idle the other leaders whose responses are not due yet
  */
 public record Complaints(
     List<Uuid> fullDirectories, List<Stall> stalls, List<Integer> responsive, List<Integer> idle) {
@@ -43,8 +42,8 @@ public record Complaints(
   public Complaints {
     fullDirectories = List.copyOf(fullDirectories);
     stalls = List.copyOf(stalls);
-    responsive = responsive == null ? List.of() : List.copyOf(responsive);
-    idle = idle == null ? List.of() : List.copyOf(idle);
+    responsive = List.copyOf(responsive);
+    idle = List.copyOf(idle);
   }
 
   /** How long stalls may take in all, within twice that time, before a broker is degraded. */

@@ -12,11 +12,11 @@ import org.apache.kafka.common.Uuid;
  * @param brokerEpoch the last epoch that the directory has recorded; -1 if it has none
  * @param incarnations those that have used it since, and may have died before recording their epoch
  * @param original for a {@linkplain #showsCopy copy}, the history of its original; null if the node
- *     has evidence that the original has gone on, and from releases before 0.6
+ *     has evidence that the original has gone on
  * @param fsyncedTopics those whose replicas have all that the last run has acknowledged, even after
- *     a power loss; releases before 0.6 send none
- * @param generation how far that run had come when the directory was last written; null before
- *     release 0.7
+ *     a power loss
+ * @param generation how far that run had come when the directory was last written; null if it has
+ *     none
  */
 public record DirectoryHistory(
     Uuid directory,
@@ -27,7 +27,7 @@ public record DirectoryHistory(
     Long generation) {
   public DirectoryHistory {
     incarnations = List.copyOf(incarnations);
-    fsyncedTopics = fsyncedTopics == null ? Set.of() : Set.copyOf(fsyncedTopics);
+    fsyncedTopics = Set.copyOf(fsyncedTopics);
   }
 
   public DirectoryHistory(Uuid directory, long brokerEpoch, List<Uuid> incarnations) {

@@ -8,13 +8,10 @@ import org.apache.kafka.common.Uuid;
 /**
  * Holds what a broker's heartbeat says about how safely it stores acknowledged records.
  *
- * @param minInSync its static {@code min.insync.replicas}; 0 if it is unknown
+ * @param minInSync its static {@code min.insync.replicas}
  * @param generations of its log directories that have had an fsync promise in this run
  */
 public record DurabilityReport(int minInSync, List<Generation> generations) {
-  /** Stands for the heartbeats of releases before 0.7. */
-  public static final DurabilityReport NONE = new DurabilityReport(0, List.of());
-
   private static final String MIN_IN_SYNC = "min.insync.replicas";
 
   /** A counter that a log directory has fsynced. A snapshot has a lower one. */
@@ -32,6 +29,6 @@ public record DurabilityReport(int minInSync, List<Generation> generations) {
 
   /** The entries of {@link HiddenConfig#minInSync}. */
   public Map<String, String> minInSyncEntries() {
-    return minInSync == 0 ? Map.of() : Map.of(MIN_IN_SYNC, Integer.toString(minInSync));
+    return Map.of(MIN_IN_SYNC, Integer.toString(minInSync));
   }
 }

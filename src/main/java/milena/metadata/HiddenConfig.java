@@ -16,9 +16,9 @@ import org.apache.kafka.common.config.ConfigResource;
  * when it changes, so that readers get typed values.
  *
  * <p>Every release reads such a resource, and keeps it in its snapshots even if it doesn't know the
- * name. So use one for small state that earlier releases may safely ignore. Use a {@link Flag} to
- * lock earlier releases out. Use a {@link MetadataEvent} for state that is large or changes often,
- * because each change rewrites the whole resource.
+ * name. So use one for small state that the last release may safely ignore. Use a {@link
+ * MetadataEvent} for state that is large or changes often, because each change rewrites the whole
+ * resource.
  *
  * <p>Only the name of a resource about one node or partition may end in a hyphen and digits: the
  * metadata copy in remote storage omits these resources ({@link #isOfNodeOrPartition}).
@@ -30,7 +30,7 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
   public static final HiddenConfig<Map<String, Short>> TRANSACTION_LEVEL =
       new HiddenConfig<>("features", EntryCodec.LEVELS);
 
-  /** All other feature levels. Earlier controllers overwrite {@link #TRANSACTION_LEVEL} whole. */
+  /** All other feature levels. */
   public static final HiddenConfig<Map<String, Short>> FEATURE_LEVELS =
       new HiddenConfig<>("group-protocols", EntryCodec.LEVELS);
 
@@ -133,27 +133,16 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
 
   /** A flag is a hidden config with one entry, which is set once and never cleared. */
   public enum Flag {
-    /**
-     * The cluster relies on the feature levels of Kafka 4.4. Earlier releases would ignore address
-     * ranges in ACLs, and fail on the share state of dead-letter records.
-     */
-    FINAL_LEVELS("levels-4.4", "final", FormatVersion.WITH_KAFKA_4_4),
+    /** Encrypted batches may exist. */
+    ENCRYPTION("encryption"),
 
-    /**
-     * Encrypted batches may exist. Earlier releases would send them to consumers, and write new
-     * records in plaintext.
-     */
-    ENCRYPTION("encryption", "used", FormatVersion.WITH_ENCRYPTION),
-
-    /** Mirrors may exist. Earlier releases would let producers write to them. */
-    MIRRORS("mirrors", "used", FormatVersion.WITH_MIRRORS);
+    /** Mirrors may exist. */
+    MIRRORS("mirrors");
 
     private final ConfigsReplaced event;
-    private final int version;
 
-    Flag(String name, String entry, int version) {
-      this.event = new HiddenConfig<>(name, EntryCodec.TEXTS).replacedBy(Map.of(entry, "true"));
-      this.version = version;
+    Flag(String name) {
+      this.event = new HiddenConfig<>(name, EntryCodec.TEXTS).replacedBy(Map.of("used", "true"));
     }
 
     public boolean isSet(ClusterImage image) {
@@ -163,15 +152,6 @@ public record HiddenConfig<T>(String name, EntryCodec<T> codec) {
     /** The event that sets this flag. */
     public MetadataEvent event() {
       return event;
-    }
-
-    static int versionOf(ConfigsReplaced replaced) {
-      for (Flag flag : values()) {
-        if (flag.event.resource().equals(replaced.resource())) {
-          return flag.version;
-        }
-      }
-      return FormatVersion.OLDEST;
     }
   }
 

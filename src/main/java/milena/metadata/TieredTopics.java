@@ -9,11 +9,7 @@ import milena.common.config.TierConfig;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
-/**
- * Reads and changes the metadata of tiered storage. Earlier releases would mistake the local part
- * of a tiered log for the whole log, so a tiered topic's configs have a format version that they
- * reject.
- */
+/** Reads and changes the metadata of tiered storage. */
 public final class TieredTopics {
 
   private static final String SEAL = "seal";

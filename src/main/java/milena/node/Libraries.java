@@ -69,7 +69,6 @@ public final class Libraries {
                   + " for tests, instead of milena.")
               .formatted(AKKA, akka, AKKA_BOM));
     }
-    // Earlier releases started on Akka 2.7.
     if (compareMinor(akka, AKKA) != 0) {
       LoggerFactory.getLogger(Libraries.class).warn(LibraryVersions.untested("Akka", akka, AKKA));
     }

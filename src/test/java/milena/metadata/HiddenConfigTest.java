@@ -49,9 +49,9 @@ public class HiddenConfigTest extends JUnitSuite {
   }
 
   @Test
-  public void flagsKeepTheirEntriesAndVersions() {
-    assertFlag("levels-4.4", "final", 6, Flag.FINAL_LEVELS);
-    assertFlag("encryption", "used", 7, Flag.ENCRYPTION);
+  public void flagsKeepTheirEntries() {
+    assertFlag("mirrors", Flag.MIRRORS);
+    assertFlag("encryption", Flag.ENCRYPTION);
   }
 
   @Test
@@ -94,13 +94,11 @@ public class HiddenConfigTest extends JUnitSuite {
       boolean isOfNodeOrPartition, String name, HiddenConfig<?> config) {
     assertEquals(new ConfigResource(ConfigResource.Type.UNKNOWN, name), config.resource());
     assertEquals(config, HiddenConfig.named(name));
-    assertEquals(2, FormatVersion.of(List.of(stored(name, "entry"))));
     assertEquals(isOfNodeOrPartition, config.isOfNodeOrPartition());
   }
 
-  private static void assertFlag(String name, String entry, int version, Flag flag) {
-    assertEquals(stored(name, entry), flag.event());
-    assertEquals(version, FormatVersion.of(List.of(flag.event())));
+  private static void assertFlag(String name, Flag flag) {
+    assertEquals(stored(name, "used"), flag.event());
     assertFalse(flag.isSet(ClusterImage.EMPTY));
     assertTrue(flag.isSet(ClusterImage.EMPTY.apply(flag.event())));
   }

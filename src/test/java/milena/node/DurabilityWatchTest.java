@@ -60,7 +60,7 @@ public class DurabilityWatchTest extends JUnitSuite {
   }
 
   @Test
-  public void brokersOfAnEarlierReleaseDoNotCount() {
+  public void brokersThatHaveNotReportedDoNotCount() {
     new DurabilityWatch(problems, List.of(), 1, 0).checkMinInSync(withMinInSync(2, 0, 0), LATER_MS);
 
     assertEquals(List.of(), problems.own());
@@ -73,8 +73,10 @@ public class DurabilityWatchTest extends JUnitSuite {
   private static ClusterImage withMinInSync(int... values) {
     ClusterImage image = Images.brokers(values.length);
     for (int i = 0; i < values.length; i++) {
-      DurabilityReport report = new DurabilityReport(values[i], List.of());
-      image = image.apply(HiddenConfig.minInSync(i + 1).replacedBy(report.minInSyncEntries()));
+      if (values[i] > 0) {
+        DurabilityReport report = new DurabilityReport(values[i], List.of());
+        image = image.apply(HiddenConfig.minInSync(i + 1).replacedBy(report.minInSyncEntries()));
+      }
     }
     return image;
   }

@@ -255,13 +255,11 @@ public class NodeConfigTest extends JUnitSuite {
   }
 
   @Test
-  public void valuesThatEarlierReleasesAcceptedStayValid() {
+  public void theSettingsOfADisabledPortMayBeEmpty() {
     for (String unused : List.of("milena.http.write", "milena.rest.any-port-if-taken")) {
       NodeConfig config = NodeConfig.of(Settings.of(with(unused, "")));
       assertEquals(false, config.local().flag(unused));
     }
-    NodeConfig config = NodeConfig.of(Settings.of(with("milena.remote.port", "2555.0")));
-    assertEquals(2555, config.local().integer("milena.remote.port"));
   }
 
   private static void rejects(String name, String value, String because) {

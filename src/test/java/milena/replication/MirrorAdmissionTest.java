@@ -12,7 +12,7 @@ import org.scalatestplus.junit.JUnitSuite;
 /** A mirror whose log ends at offset 10 is promoted in leader epoch 5. */
 public class MirrorAdmissionTest extends JUnitSuite {
   private static final MirrorConfig MIRROR =
-      new MirrorConfig("old", new Uuid(1, 1), 0, 0, 5, Map.of(), 0, false);
+      new MirrorConfig("old", new Uuid(1, 1), 0, 0, 5, Map.of(), false);
 
   @Test
   public void aCopyIsAppendedOnlyAtItsExpectedEndAndBeforeThePromotion() {

@@ -49,7 +49,7 @@ import org.apache.kafka.common.Uuid;
  * Defines the messages of the controller, which makes all changes to the cluster metadata. Any node
  * sends commands through its {@link ControllerGateway}, and each command decides itself. The reply
  * is sent after the events are committed. Nodes of neighbouring releases exchange these messages,
- * so class and field names never change, and a new field may be missing.
+ * so a field that the last release reads keeps its name, and a new field may be missing.
  */
 public final class Controller {
   private Controller() {}
@@ -74,7 +74,7 @@ public final class Controller {
    * @param incarnation new with each start
    * @param previousStop how its previous incarnation ended
    * @param clusterId the cluster that its log directories name, if any
-   * @param histories which incarnations last used its directories; earlier releases send none
+   * @param histories which incarnations last used its directories
    * @param missingLibraries the Maven artifacts that it lacks, by schema format
    */
   public record RegisterBroker(
@@ -92,8 +92,8 @@ public final class Controller {
     public RegisterBroker {
       listeners = Map.copyOf(listeners);
       directories = List.copyOf(directories);
-      histories = histories == null ? List.of() : List.copyOf(histories);
-      missingLibraries = missingLibraries == null ? Map.of() : Map.copyOf(missingLibraries);
+      histories = List.copyOf(histories);
+      missingLibraries = Map.copyOf(missingLibraries);
     }
 
     @Override
@@ -134,10 +134,9 @@ public final class Controller {
    * @param wantFence whether it wants to be fenced
    * @param wantShutDown whether it wants to hand over its leaderships and stop
    * @param offlineDirectories log directories that failed since it registered
-   * @param applied identifies its metadata; null from earlier releases
+   * @param applied identifies its metadata
    * @param complaints null if it has none
-   * @param released the leader epochs that the controller may end; null before release 0.7
-   * @param durability null before release 0.7
+   * @param released the leader epochs that the controller may end
    */
   public record BrokerHeartbeat(
       int brokerId,
@@ -153,8 +152,7 @@ public final class Controller {
       DurabilityReport durability)
       implements DecidingCommand<HeartbeatReply> {
     public BrokerHeartbeat {
-      durability = durability == null ? DurabilityReport.NONE : durability;
-      released = released == null ? List.of() : List.copyOf(released);
+      released = List.copyOf(released);
       offlineDirectories = List.copyOf(offlineDirectories);
     }
 
@@ -220,7 +218,7 @@ public final class Controller {
    * @param sequence the controller's last metadata event
    * @param clusterTimeMs the result of {@code NodeClocks}
    * @param sessionMs the controller's session timeout; 0 if the heartbeat was rejected
-   * @param handovers the leader epochs that the broker should release; null before release 0.7
+   * @param handovers the leader epochs that the broker should release
    */
   public record HeartbeatReply(
       Outcome outcome,
@@ -233,7 +231,7 @@ public final class Controller {
       List<Leadership> handovers)
       implements CborSerializable {
     public HeartbeatReply {
-      handovers = handovers == null ? List.of() : List.copyOf(handovers);
+      handovers = List.copyOf(handovers);
     }
   }
 
@@ -292,8 +290,7 @@ public final class Controller {
   /**
    * One result for each id, in order.
    *
-   * @param sequence the controller's last event before the deletion; -1 if it has decided nothing,
-   *     and 0 before release 0.5
+   * @param sequence the controller's last event before the deletion; -1 if it has decided nothing
    */
   public record TopicsDeleted(List<Outcome> outcomes, long sequence) implements CborSerializable {
     public TopicsDeleted {
@@ -548,11 +545,11 @@ public final class Controller {
    * Announces a run of a node, whatever its roles, and renews its session.
    *
    * @param node {@code joined} once it is a member of the Akka cluster
-   * @param metadataVersion the latest that it reads; 0 if it runs a release that doesn't say
-   * @param appliedSequence the last event of the metadata that it has; 0 if it doesn't say
-   * @param applied identifies that metadata; null from earlier releases
+   * @param metadataVersion the latest that it reads
+   * @param appliedSequence the last event of the metadata that it has
+   * @param applied identifies that metadata
    * @param stored identifies the metadata that it had before its restart; null if unknown
-   * @param wallMs its system clock; 0 from earlier releases
+   * @param wallMs its system clock
    * @param copiedTopics those on its disks if it is the only voter, and runs on a copy that was
    *     made without a clean shutdown; else null. Only its own controller gets them
    */
@@ -602,15 +599,13 @@ public final class Controller {
    * as when another node has its id, and POSITION_OUT_OF_RANGE that its metadata has forked; after
    * any other error the run announces itself again.
    *
-   * @param awaited always empty; release 0.6 takes null for a controller of an earlier release
-   * @param metadataVersion the latest that the controller reads; 0 before release 0.7
+   * @param metadataVersion the latest that the controller reads; 0 if it is too old to say
    * @param sessionMs the controller's session timeout; 0 if unknown
    */
-  public record NodeAnnounced(
-      Outcome outcome, List<Integer> awaited, int metadataVersion, long sessionMs)
+  public record NodeAnnounced(Outcome outcome, int metadataVersion, long sessionMs)
       implements CborSerializable {
     static NodeAnnounced of(Outcome outcome, long sessionMs) {
-      return new NodeAnnounced(outcome, List.of(), FormatVersion.LATEST, sessionMs);
+      return new NodeAnnounced(outcome, FormatVersion.LATEST, sessionMs);
     }
   }
 
@@ -645,7 +640,7 @@ public final class Controller {
   /**
    * Asks for the state of the quorum.
    *
-   * @param testsCommit whether the leader must first commit an entry; ignored before release 0.5
+   * @param testsCommit whether the leader must first commit an entry
    */
   public record DescribeQuorum(ActorRef<QuorumDescribed> replyTo, boolean testsCommit)
       implements Command {

@@ -223,9 +223,7 @@ final class ControllerBehavior extends MetadataBehavior<Command> {
       events = term.degradation.check(image, lost, term.steadyMs(), term.wallMs());
     }
     if (events.isEmpty()) {
-      events = term.handovers.check(image);
-    }
-    if (events.isEmpty()) {
+      term.handovers.check(image);
       events = term.generations.store(image);
     }
     return persist(image, CommitParts.of(events), () -> {});

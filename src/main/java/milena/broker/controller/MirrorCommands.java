@@ -108,15 +108,6 @@ public final class MirrorCommands {
     }
   }
 
-  /** Changes nothing. Brokers of release 0.5 send it every hour. */
-  public record MarkCaughtUp(List<String> topics, ActorRef<MirrorsChanged> replyTo)
-      implements MirrorCommand {
-    @Override
-    public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
-      return Proposal.reply(new MirrorsChanged(Outcome.SUCCESS));
-    }
-  }
-
   /** Suspends or resumes all copying from a source. */
   public record PauseSource(String source, boolean pauses, ActorRef<MirrorsChanged> replyTo)
       implements MirrorCommand {
@@ -126,7 +117,7 @@ public final class MirrorCommands {
     }
   }
 
-  /** See {@link MirrorDecisions#noteLosses}. Release 0.5 sends null for {@code complete}. */
+  /** See {@link MirrorDecisions#noteLosses}. */
   public record NoteLosses(
       String source,
       List<String> skipping,
@@ -136,8 +127,7 @@ public final class MirrorCommands {
       implements MirrorCommand {
     @Override
     public Proposal<MirrorsChanged> decide(ClusterImage image, ControllerTerm term) {
-      return MirrorDecisions.noteLosses(
-              image, source, skipping, late, complete == null ? List.of() : complete, term.wallMs())
+      return MirrorDecisions.noteLosses(image, source, skipping, late, complete, term.wallMs())
           .map(MirrorsChanged::new);
     }
   }

@@ -40,7 +40,6 @@ public final class SecurityCommands {
       rules = List.copyOf(rules);
     }
 
-    /** An earlier controller would store a range for nodes that ignore it. */
     @Override
     public Proposal<Altered> decide(ClusterImage image, ControllerTerm term) {
       return SecurityDecisions.createAcls(image, rules).map(Altered::all);

@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  * when the partition closes by itself; the host then starts another.
  */
 public final class CoordinatorPartitionActor<Q, R, V> extends AbstractBehavior<PartitionMessage> {
-  /** Release 0.5 uses another name, so its shard coordinator never asks this one to hand over. */
   public static final EntityTypeKey<PartitionMessage> ENTITY_TYPE_KEY =
       EntityTypeKey.create(PartitionMessage.class, "CoordinatorPartition");
 

@@ -11,7 +11,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 /**
  * Reads and writes the tagged Fetch fields in which a leader and its followers exchange the state
  * of a tiered partition. With these fields, a follower needs neither remote storage nor further
- * requests. Earlier releases ignore them.
+ * requests.
  */
 public final class TierFields {
 

@@ -66,9 +66,9 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
    *
    * @param knowsNothing whether it has neither log entries nor partitions
    * @param leader the leader it knows, -1 for none
-   * @param clusterId null if it knows of no cluster or runs an earlier release
-   * @param log null from earlier releases
-   * @param partner as {@link RatisMetadataLog#partner}; null for none, and from earlier releases
+   * @param clusterId null if it knows of no cluster
+   * @param log null if it is closed
+   * @param partner as {@link RatisMetadataLog#partner}; null for none
    */
   public record Standing(
       int nodeId, boolean knowsNothing, int leader, String clusterId, VoterLog log, Integer partner)
@@ -261,7 +261,7 @@ public final class VoterAdmission extends AbstractBehavior<Object> {
     long now = System.nanoTime();
     if (setup.log.awaitsComparison()) {
       setup.listener.onWaiting(
-          "The metadata log of node %d is a copy or was shortened, so the node doesn't vote yet. It joins when the other voters elect a leader, or when all of them run release 0.5 or later: start the voters that don't respond, %s. If they are permanently lost, stop all nodes and run 'milena recover'."
+          "The metadata log of node %d is a copy or was shortened, so the node doesn't vote yet. It joins when the other voters elect a leader, or when all of them run: start the voters that don't respond, %s. If they are permanently lost, stop all nodes and run 'milena recover'."
               .formatted(setup.run.id(), bootstrap.silent(now)));
       return;
     }

@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  * and stops permanently after {@link Delete} or {@link Stop}.
  */
 public final class PartitionReplica {
-  /** Release 0.5 uses another name, so its shard coordinator never asks this one to hand over. */
   public static final EntityTypeKey<Command> ENTITY_TYPE_KEY =
       EntityTypeKey.create(Command.class, "Replica");
 

@@ -563,7 +563,6 @@ public final class ReplicaDirectory {
   public void keepDeleted(TopicPartition name, Uuid topicId) throws IOException {
     Map<Checkpoint, Long> offsets = new EnumMap<>(Checkpoint.class);
     checkpoints.keySet().forEach(each -> offsets.put(each, checkpoint(each, name)));
-    offsets.remove(Checkpoint.SCAN_OFFSET); // release 0.6 would discard them all
     forget(name);
     if (files.topicIdOf(name).equals(topicId)) {
       deleted.keep(name, topicId, offsets);

@@ -68,11 +68,9 @@ public final class FollowedMetadataLog implements MetadataLog {
     return voters;
   }
 
-  /** Takes the voters that one of them reports; null from an earlier release. */
+  /** Takes the voters that one of them reports. */
   void votersAre(Map<Integer, String> reported) {
-    if (reported != null) {
-      voters = Map.copyOf(reported);
-    }
+    voters = Map.copyOf(reported);
   }
 
   /** Whether the follower should keep filling this log. */

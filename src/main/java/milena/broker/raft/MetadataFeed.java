@@ -57,7 +57,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
    * @param after the number of the last event the follower has applied
    * @param snapshot the last event in the image
    * @param offset how many bytes of that image it has
-   * @param applied identifies the follower's events; null from earlier releases
+   * @param applied identifies the follower's events
    */
   public record Ask(
       long number,
@@ -80,7 +80,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
   /**
    * There are no new events.
    *
-   * @param voters as {@link MetadataLog#voters}; null from earlier releases
+   * @param voters as {@link MetadataLog#voters}
    */
   public record Nothing(long number, int leader, long term, Map<Integer, String> voters)
       implements Answer {}
@@ -246,7 +246,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
 
   /** This voter's events don't continue the follower's. The controller decides who must reload. */
   private boolean hasForked(Ask ask) {
-    return ask.applied() != null && MetadataHistory.of(image).divergesFrom(ask.applied());
+    return MetadataHistory.of(image).divergesFrom(ask.applied());
   }
 
   private boolean isKept(long sequence) {

@@ -43,8 +43,8 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
   /**
    * A request from another voter, encoded by Ratis.
    *
-   * @param clusterId the sender's cluster; null if it has none yet or runs an earlier version
-   * @param history the sender's committed events; null from earlier releases
+   * @param clusterId the sender's cluster; null if it has none yet
+   * @param history the sender's committed events
    */
   public record Call(
       RaftRpc.Kind kind,
@@ -105,7 +105,7 @@ public final class RaftEndpoint extends AbstractBehavior<RaftEndpoint.Message> {
    * Raft assumes that entries with the same term and index are equal. After a fork they are not.
    */
   private static byte[] serve(RatisMetadataLog log, Call call) throws IOException {
-    if (call.history() != null && call.history().divergesFrom(MetadataHistory.of(log.image()))) {
+    if (call.history().divergesFrom(MetadataHistory.of(log.image()))) {
       throw new IOException("The metadata logs of the two voters have forked");
     }
     return log.serve(call.kind(), call.request());

@@ -23,7 +23,6 @@ import org.apache.kafka.common.protocol.Errors;
  * @param firstEpoch the first leader epoch in which records are copied, far above the source's
  * @param promotionEpoch the first leader epoch that accepts producers, or {@link #NOT_PROMOTED}
  * @param stopped the partitions that will never copy again
- * @param caughtUpMs read only by releases 0.4 and 0.5
  * @param mayLackTombstones whether the source may have removed tombstones before they were copied
  */
 public record MirrorConfig(
@@ -33,7 +32,6 @@ public record MirrorConfig(
     int firstEpoch,
     int promotionEpoch,
     Map<Integer, StopReason> stopped,
-    long caughtUpMs,
     boolean mayLackTombstones) {
   public static final String SETTING = "milena.mirror";
   public static final int NOT_PROMOTED = Integer.MAX_VALUE;
@@ -78,7 +76,7 @@ public record MirrorConfig(
 
   /** A new mirror. */
   public MirrorConfig(String source, Uuid sourceTopicId, long sinceMs, int firstEpoch) {
-    this(source, sourceTopicId, sinceMs, firstEpoch, NOT_PROMOTED, Map.of(), sinceMs, false);
+    this(source, sourceTopicId, sinceMs, firstEpoch, NOT_PROMOTED, Map.of(), false);
   }
 
   /** Reads a topic's own settings; empty if the topic never was a mirror. */
@@ -137,7 +135,7 @@ public record MirrorConfig(
 
   public MirrorConfig promotedIn(int epoch) {
     return new MirrorConfig(
-        source, sourceTopicId, sinceMs, firstEpoch, epoch, stopped, caughtUpMs, mayLackTombstones);
+        source, sourceTopicId, sinceMs, firstEpoch, epoch, stopped, mayLackTombstones);
   }
 
   /** Adds stopped partitions. A partition keeps its first reason. */
@@ -145,19 +143,12 @@ public record MirrorConfig(
     Map<Integer, StopReason> all = new HashMap<>(more);
     all.putAll(stopped);
     return new MirrorConfig(
-        source,
-        sourceTopicId,
-        sinceMs,
-        firstEpoch,
-        promotionEpoch,
-        all,
-        caughtUpMs,
-        mayLackTombstones);
+        source, sourceTopicId, sinceMs, firstEpoch, promotionEpoch, all, mayLackTombstones);
   }
 
   public MirrorConfig lackingTombstones(boolean mayLack) {
     return new MirrorConfig(
-        source, sourceTopicId, sinceMs, firstEpoch, promotionEpoch, stopped, caughtUpMs, mayLack);
+        source, sourceTopicId, sinceMs, firstEpoch, promotionEpoch, stopped, mayLack);
   }
 
   /** The value of {@link #SETTING}: seven fields, then the stopped partitions. */
@@ -171,7 +162,7 @@ public record MirrorConfig(
                 sinceMs,
                 firstEpoch,
                 promotionEpoch,
-                caughtUpMs,
+                sinceMs, // unused, but the fields are known by position
                 mayLackTombstones));
     stopped.forEach((partition, reason) -> text.add(partition + ":" + reason));
     return text.toString();
@@ -191,7 +182,6 @@ public record MirrorConfig(
         Integer.parseInt(fields[3]),
         Integer.parseInt(fields[4]),
         stopped,
-        Long.parseLong(fields[5]),
         Boolean.parseBoolean(fields[6]));
   }
 }

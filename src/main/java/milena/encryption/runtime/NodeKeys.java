@@ -44,7 +44,7 @@ public final class NodeKeys implements KeySource {
   /** The last time that a batch couldn't be read, by {@link KeyWatch#nowMs}. */
   record Miss(String topic, long atMs) {}
 
-  /** None until the metadata keeps out releases before 0.3, which can't decrypt. */
+  /** None until the metadata says that encrypted batches may exist. */
   @Override
   public Keys keys() {
     return AnnouncedKeys.isInUse(images.current()) ? status.keys() : Keys.NONE;

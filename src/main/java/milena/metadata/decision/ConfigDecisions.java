@@ -44,14 +44,10 @@ public record ConfigDecisions(ConfigRules rules, ElectionRules elections, Polici
             ValidationSupport.check(before, before.config(change.resource()), verdict.settings());
       }
       if (outcome.ok()) {
-        outcome = NodeReleases.checkDelay(before, verdict.settings());
-      }
-      if (outcome.ok()) {
         outcome = policies.onAlteration(change.resource(), altered(change, verdict));
       }
       if (outcome.ok()) {
         KeyDecisions.prepare(delta, change.resource(), verdict.settings());
-        FeatureLevels.prepare(delta, change.resource(), verdict.settings());
         TieredTopics.nextTierEpoch(before, change.resource(), verdict.settings())
             .ifPresent(delta::add);
         if (delta.replaceConfig(change.resource(), verdict.settings())) {

@@ -6,24 +6,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import milena.common.AddressRange;
 import milena.common.Outcome;
-import milena.common.config.GroupDefaults;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
-import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MetadataEvent;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Reads and changes the feature levels: {@code transaction.version} (KIP-890), which tells clients
  * how to use transactions, {@code metadata.version}, and those of the newer group protocols. They
- * are stored as {@link HiddenConfig}s, so that earlier releases can read the metadata.
+ * are stored as {@link HiddenConfig}s.
  *
- * <p>A new cluster has the newest levels. In an upgraded cluster, an operator raises them. The
- * levels of Kafka 4.4 become final ({@link Flag#FINAL_LEVELS}) when they are raised or first used.
+ * <p>A new cluster has the newest levels. In an upgraded cluster, an operator raises them.
  */
 public final class FeatureLevels {
   public static final String TRANSACTION_VERSION = "transaction.version";
@@ -67,9 +60,8 @@ public final class FeatureLevels {
   /** The last level of Kafka 4.4. */
   public static final short NEWEST_METADATA_VERSION = 33;
 
-  /** The highest levels that nodes know which don't read {@link FormatVersion#WITH_KAFKA_4_4}. */
-  private static final Map<String, Short> OF_4_3 =
-      Map.of(METADATA_VERSION, METADATA_OF_4_3, SHARE_VERSION, (short) 1);
+  /** The {@link #SHARE_VERSION} from which groups may have dead-letter topics. */
+  private static final short WITH_DEAD_LETTERS = 2;
 
   private FeatureLevels() {}
 
@@ -120,50 +112,17 @@ public final class FeatureLevels {
 
   /** Whether share groups may have dead-letter topics, and store the state that goes with them. */
   public static boolean allowsDeadLetters(ClusterImage image) {
-    return isOf44(SHARE_VERSION, groupProtocol(image, SHARE_VERSION));
-  }
-
-  private static boolean isOf44(String feature, short level) {
-    return level > OF_4_3.getOrDefault(feature, Short.MAX_VALUE);
+    return groupProtocol(image, SHARE_VERSION) >= WITH_DEAD_LETTERS;
   }
 
   /** Changes levels other than {@link #TRANSACTION_VERSION}, which have been checked before. */
   public static Proposal<Outcome> changeGroupProtocols(
       ClusterImage image, Map<String, Short> levels) {
-    boolean raisesTo44 =
-        levels.entrySet().stream()
-            .filter(each -> each.getValue() > groupProtocol(image, each.getKey()))
-            .anyMatch(each -> isOf44(each.getKey(), each.getValue()));
     Map<String, Short> stored = new HashMap<>(HiddenConfig.FEATURE_LEVELS.in(image));
     stored.putAll(levels);
     MetadataDelta delta = new MetadataDelta(image);
-    if (raisesTo44) {
-      delta.set(Flag.FINAL_LEVELS);
-    }
     delta.replaceConfig(HiddenConfig.FEATURE_LEVELS, stored);
     return delta.propose(Outcome.SUCCESS);
-  }
-
-  /** Whether the cluster has a level that came with Kafka 4.4. */
-  public static boolean areOf44(ClusterImage image) {
-    return OF_4_3.keySet().stream().anyMatch(each -> isOf44(each, groupProtocol(image, each)));
-  }
-
-  /** Call it before a resource gets these settings. */
-  static void prepare(MetadataDelta delta, ConfigResource resource, Map<String, String> settings) {
-    if (resource.type() == ConfigResource.Type.GROUP
-        && !settings.getOrDefault(GroupDefaults.DEAD_LETTER_TOPIC, "").isBlank()
-        && allowsDeadLetters(delta.image())) {
-      delta.set(Flag.FINAL_LEVELS);
-    }
-  }
-
-  /** Call it before an ACL is added. */
-  static void prepare(MetadataDelta delta, AclBinding rule) {
-    if (AddressRange.isMeant(rule.entry().host())
-        && metadataVersion(delta.image()) >= WITH_ADDRESS_RANGES) {
-      delta.set(Flag.FINAL_LEVELS);
-    }
   }
 
   /** Gives a cluster that begins all group protocols, and the newest {@link #METADATA_VERSION}. */

@@ -17,7 +17,6 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.Degradation;
 import milena.metadata.Degradation.Stage;
-import milena.metadata.FormatVersion;
 import milena.metadata.Leadership;
 import milena.metadata.MetadataEvent;
 import milena.metadata.PartitionImage;
@@ -118,24 +117,12 @@ public final class Handovers {
     return balancing.size() - before;
   }
 
-  /**
-   * Updates the requests. A leader of release 0.6 doesn't understand them, so it is replaced at
-   * once.
-   */
-  public List<MetadataEvent> check(ClusterImage image) {
+  /** Updates the requests. */
+  public void check(ClusterImage image) {
     if (image != searched) {
       search(image);
       searched = image;
     }
-    MetadataDelta delta = new MetadataDelta(image);
-    wanted.forEach(
-        (leader, partitions) -> {
-          if (!NodeReleases.reads(image, leader, FormatVersion.WITH_HANDOVERS)) {
-            partitions.forEach(
-                each -> new PartitionSweep(rules, delta).one(each.id(), Election::handOver));
-          }
-        });
-    return delta.events();
   }
 
   private void search(ClusterImage image) {

@@ -35,7 +35,7 @@ public final class KeyDecisions {
     KeyBindings.update(delta);
     delta.replaceConfig(HiddenConfig.brokerKeys(brokerId), ids);
     if (begins) {
-      begin(delta);
+      delta.set(Flag.ENCRYPTION);
     }
     KeyBindings.update(delta);
     return delta.propose(Outcome.SUCCESS);
@@ -57,7 +57,7 @@ public final class KeyDecisions {
   static void prepare(MetadataDelta delta, ConfigResource resource, Map<String, String> settings) {
     Optional<String> name = newKey(delta.image(), resource, settings);
     if (name.isPresent()) {
-      begin(delta);
+      delta.set(Flag.ENCRYPTION);
       KeyBindings.bind(delta, name.get());
     }
   }
@@ -95,10 +95,6 @@ public final class KeyDecisions {
             id ->
                 "The name %s belongs to the key %s, but the brokers have another key under it. Keep both keys in the key file, under different names."
                     .formatted(name, id));
-  }
-
-  private static void begin(MetadataDelta delta) {
-    delta.set(Flag.ENCRYPTION);
   }
 
   private static Outcome invalid(String message) {

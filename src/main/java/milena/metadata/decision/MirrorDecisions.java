@@ -162,7 +162,6 @@ public record MirrorDecisions(TopicDecisions topics) {
         .validate(resource(topic), MirrorConfig.removedFrom(settings), delta.image()::config)
         .requireOk();
     KeyDecisions.check(delta.image(), resource(topic), settings).requireOk();
-    NodeReleases.checkDelay(delta.image(), settings).requireOk();
     KeyDecisions.prepare(delta, resource(topic), settings);
     delta.replaceConfig(resource(topic), settings);
   }

@@ -20,13 +20,8 @@ public final class NodeClocks {
     this.startedMs = nowMs;
   }
 
-  /**
-   * @param wallMs 0 from earlier releases
-   */
   public void announced(int nodeId, long wallMs, long nowMs) {
-    if (wallMs != 0) {
-      offsetsMs.put(nodeId, wallMs - nowMs);
-    }
+    offsetsMs.put(nodeId, wallMs - nowMs);
   }
 
   /**

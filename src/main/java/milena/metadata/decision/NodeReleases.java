@@ -1,21 +1,15 @@
 package milena.metadata.decision;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import milena.common.Amounts;
 import milena.common.Outcome;
-import milena.common.config.DeliveryDelay;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.HiddenConfig;
 import milena.metadata.MemberNode;
 import milena.metadata.NodeVersion;
-import milena.metadata.TopicImage;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -44,18 +38,6 @@ public final class NodeReleases {
         .anyMatch(node -> isTooOld(readBy(image, node)));
   }
 
-  /** Whether this node reads this version, or doesn't run. */
-  static boolean reads(ClusterImage image, int nodeId, int version) {
-    MemberNode node = image.membership().nodes().get(nodeId);
-    return node == null || readBy(image, node) >= version;
-  }
-
-  /** Whether all running nodes read this version. */
-  static boolean allRead(ClusterImage image, int version) {
-    return image.membership().nodes().values().stream()
-        .allMatch(node -> readBy(image, node) >= version);
-  }
-
   /**
    * Rejects a new run that doesn't fit the running ones.
    *
@@ -63,13 +45,6 @@ public final class NodeReleases {
    */
   public static Outcome checkAnnouncement(
       ClusterImage image, MemberNode node, int version, Predicate<MemberNode> isRunning) {
-    List<String> delayed = version < FormatVersion.WITH_DELAYS ? delayedTopics(image) : List.of();
-    if (!delayed.isEmpty()) {
-      return Outcome.of(
-          STOP,
-          "This release would deliver the waiting records of %s early. Install 0.7 or later on this node, or remove %s from these topics."
-              .formatted(Amounts.firstOf(delayed), DeliveryDelay.SETTING));
-    }
     if (!isTooOld(version)) {
       return node.joined() ? Outcome.SUCCESS : checkRunning(image, node, isRunning);
     }
@@ -80,39 +55,6 @@ public final class NodeReleases {
             STOP,
             "This release is too old for the cluster. Install %s or later on this node."
                 .formatted(PREVIOUS_RELEASE));
-  }
-
-  private static List<String> delayedTopics(ClusterImage image) {
-    return image.topics().values().stream()
-        .map(TopicImage::name)
-        .filter(image::hasDelay)
-        .sorted()
-        .toList();
-  }
-
-  /** Rejects a topic's delay while a node, running or not, has a release that ignores it. */
-  static Outcome checkDelay(ClusterImage image, Map<String, String> settings) {
-    if (DeliveryDelay.msIn(settings) == 0) {
-      return Outcome.SUCCESS;
-    }
-    List<Integer> older =
-        Stream.concat(
-                image.brokers().keySet().stream(), image.membership().nodes().keySet().stream())
-            .filter(
-                id ->
-                    HiddenConfig.nodeVersion(id)
-                        .in(image)
-                        .filter(node -> node.version() < FormatVersion.WITH_DELAYS)
-                        .isPresent())
-            .distinct()
-            .sorted()
-            .toList();
-    return older.isEmpty()
-        ? Outcome.SUCCESS
-        : Outcome.of(
-            Errors.INVALID_CONFIG,
-            "%s needs release 0.7 or later on all nodes. Upgrade these first: %s."
-                .formatted(DeliveryDelay.SETTING, Amounts.firstOf(older)));
   }
 
   /** Rejects a run of this release while nodes of too old a release are running. */
@@ -138,14 +80,11 @@ public final class NodeReleases {
   static void announced(MetadataDelta delta, MemberNode node, int version) {
     Optional<Long> unmarkedEpoch =
         Optional.ofNullable(delta.image().brokers().get(node.id()))
-            .filter(broker -> version >= FormatVersion.WITH_DATA_CHECKS)
             .filter(broker -> leftNoRunMark(delta.image(), broker))
             .map(BrokerImage::epoch);
     delta.replaceConfig(
         HiddenConfig.nodeVersion(node.id()),
-        version > FormatVersion.OLDEST
-            ? Optional.of(new NodeVersion(version, node.uid(), unmarkedEpoch))
-            : Optional.empty());
+        Optional.of(new NodeVersion(version, node.uid(), unmarkedEpoch)));
   }
 
   /** Whether this incarnation ran a release that doesn't record itself in its log directories. */
@@ -171,9 +110,9 @@ public final class NodeReleases {
   private static int readBy(ClusterImage image, MemberNode node) {
     return HiddenConfig.nodeVersion(node.id())
         .in(image)
-        // Controllers of release 0.1 commit new runs without their versions.
+        // Controllers of release 0.1 stored new runs without their versions.
         .filter(announced -> node.uid() == announced.run())
         .map(NodeVersion::version)
-        .orElse(FormatVersion.OLDEST);
+        .orElse(0);
   }
 }

@@ -42,7 +42,7 @@ public final class RollbackDecisions {
   /**
    * Checks a node's announcement. If the result is present, it rejects the announcement.
    *
-   * @param applied the node's metadata; null from earlier releases
+   * @param applied the node's metadata
    * @param stored the metadata that it had before its restart; null if unknown
    */
   public static Optional<Proposal<Outcome>> checkNode(

@@ -75,10 +75,7 @@ public final class SecurityDecisions {
                 .formatted(host));
   }
 
-  /**
-   * Whether an ACL of another cluster may have this host. Kafka stores any text. Nodes of earlier
-   * releases would ignore an ACL with a range, even one that denies.
-   */
+  /** Whether an ACL of another cluster may have this host. Kafka stores any text. */
   static Outcome checkCopiedHost(ClusterImage image, String host) {
     if (host.isEmpty()) {
       return Outcome.of(Errors.INVALID_REQUEST, "The host is empty: write * for all hosts.");
@@ -103,7 +100,6 @@ public final class SecurityDecisions {
     MetadataDelta delta = new MetadataDelta(image);
     for (AclBinding rule : rules) {
       if (!delta.image().security().acls().contains(rule)) {
-        FeatureLevels.prepare(delta, rule);
         delta.add(new SecurityEvent.AclCreated(rule));
       }
     }

@@ -87,7 +87,6 @@ public record TopicDecisions(TopicDefaults defaults, ConfigRules rules, Policies
                 () -> topic.assignments().isEmpty() ? placed(plans, topic) : byHand(plans, topic));
     TopicOwnership.check(topic.name(), partitions.size(), settings).requireOk();
     ValidationSupport.check(delta.image(), Map.of(), settings).requireOk();
-    NodeReleases.checkDelay(delta.image(), settings).requireOk();
     policies.onCreation(topic, partitions).requireOk();
     Uuid id;
     if (undeletion.isPresent()) {

@@ -19,10 +19,9 @@ import milena.metadata.format.EventKinds.Kind;
  * </pre>
  *
  * {@link EventKinds} lists the kinds. A new field or kind needs a new version; earlier versions
- * stay readable. An event that must not prevent a downgrade is written in an {@link EventEnvelope}.
+ * stay readable.
  */
 public final class EventCodec {
-  /** Version 1 lacks reassignments. It is still read, but never written. */
   private static final byte FIRST_VERSION = 1;
 
   private static final Map<Class<?>, Kind> BY_TYPE =
@@ -53,16 +52,12 @@ public final class EventCodec {
   }
 
   static void write(Layout.Output out, List<MetadataEvent> events) {
-    writeBare(out, events.stream().map(EventEnvelope::wrap).toList());
+    Layout.BYTE.write(out, (byte) FormatVersion.WRITTEN);
+    EVENTS.write(out, events);
   }
 
   static List<MetadataEvent> read(ByteBuffer bytes) {
     return readBare(bytes).stream().map(EventEnvelope::unwrap).toList();
-  }
-
-  static void writeBare(Layout.Output out, List<MetadataEvent> events) {
-    Layout.BYTE.write(out, (byte) FormatVersion.of(events));
-    EVENTS.write(out, events);
   }
 
   static List<MetadataEvent> readBare(ByteBuffer bytes) {

@@ -13,8 +13,6 @@ import milena.common.config.QuorumConfig.Voter;
 import milena.metadata.ClusterEvent.ClusterNamed;
 import milena.metadata.ClusterEvent.ConfigsReplaced;
 import milena.metadata.ClusterEvent.ProducerIdsAllocated;
-import milena.metadata.ClusterImage;
-import milena.metadata.HiddenConfig.Flag;
 import milena.metadata.MetadataEvent;
 import milena.metadata.decision.FeatureLevels;
 import milena.record.RecordBatch;
@@ -300,9 +298,6 @@ public final class KafkaCluster {
     events.add(new ClusterNamed(clusterId));
     events.add(new ProducerIdsAllocated(nextProducerId));
     events.addAll(FeatureLevels.founding(features));
-    if (FeatureLevels.areOf44(ClusterImage.EMPTY.applyAll(events))) {
-      events.add(Flag.FINAL_LEVELS.event()); // its ACLs and share groups may use them
-    }
     events.addAll(topics.founding());
     configs.forEach(
         (resource, settings) -> {

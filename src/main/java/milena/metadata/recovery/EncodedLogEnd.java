@@ -4,17 +4,15 @@ import java.util.List;
 import milena.metadata.recovery.LogEnd.Condition;
 
 /**
- * Holds a {@link LogEnd} as it is sent and stored. Releases 0.4 and 0.5 compare only epochs and
- * offsets, so a damaged log has one offset less, which loses ties, and a diverged log has the
- * bitwise complements of both.
+ * Holds a {@link LogEnd} as it is sent and stored. A damaged log has one offset less, and a
+ * diverged log has the bitwise complements of its epoch and offset. The form dates from releases
+ * that compared only those two numbers, and release 0.7 reads no other.
  *
- * @param details null if such a release has written it
+ * @param details null if release 0.4 or 0.5 has stored it
  */
 public record EncodedLogEnd(int epoch, long offset, long committedEnd, Details details) {
   /**
-   * What releases 0.4 and 0.5 ignore.
-   *
-   * @param forkEpoch 0 if release 0.6 has written it; no fork has that epoch
+   * @param forkEpoch 0 if release 0.6 has stored it; no fork has that epoch
    */
   public record Details(boolean isDamaged, int committedEpoch, int begunEpoch, int forkEpoch) {}
 

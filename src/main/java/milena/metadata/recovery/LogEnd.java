@@ -111,7 +111,7 @@ public record LogEnd(
 
   /** Whether both logs have records of one epoch in place of the baseline's. */
   boolean sharesFork(LogEnd other) {
-    // Release 0.6 reports no fork, and a log may have deleted its start.
+    // A log end that release 0.6 stored has no fork, and a log may have deleted its start.
     return forkEpoch >= 0 && forkEpoch == other.forkEpoch || epoch == other.epoch;
   }
 

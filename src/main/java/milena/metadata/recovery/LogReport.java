@@ -5,10 +5,9 @@ import milena.metadata.recovery.ReplicaReport.Claim;
 import milena.metadata.recovery.ReplicaReport.Scan;
 
 /**
- * Carries a {@link ReplicaReport} between nodes, which may run different releases. A report is
- * valid only in its leader epoch.
+ * Carries a {@link ReplicaReport} between nodes. A report is valid only in its leader epoch.
  *
- * @param details null unless it is a log end from this release
+ * @param details null unless it is a log end
  */
 public record LogReport(
     TopicIdPartition id,

@@ -3,7 +3,6 @@ package milena.mirror.core;
 /**
  * One result of comparing this cluster with a source. It travels as JSON.
  *
- * @param verdict null, as from release 0.5, for the usual verdict of the kind
  * @param text a sentence for the operator, with the remedy
  */
 public record Difference(Kind kind, Verdict verdict, String text) {
@@ -16,7 +15,7 @@ public record Difference(Kind kind, Verdict verdict, String text) {
     NOTE
   }
 
-  /** The commands of release 0.5 know exactly these names. */
+  /** The last release fails on a name that it doesn't know. */
   public enum Kind {
     /** A part of the comparison has failed, or the source may hide something. */
     UNKNOWN(Verdict.BLOCKING),
@@ -48,12 +47,8 @@ public record Difference(Kind kind, Verdict verdict, String text) {
           Verdict.NOTE,
           "no committed offsets were compared, because the source lists no selected group for the mirror's user.");
 
-  public Difference {
-    verdict = verdict == null ? kind.usual : verdict;
-  }
-
   public Difference(Kind kind, String text) {
-    this(kind, null, text);
+    this(kind, kind.usual, text);
   }
 
   /** Whether a command fails because of this difference. */

@@ -33,7 +33,7 @@ public record Remoting(String host, int port, String bindHost, int bindPort) {
     return config.isController() ? ofController(config, voters) : ofBroker(config, ownPort);
   }
 
-  /** A voter is named as in its own list of voters, which is where earlier releases expect it. */
+  /** A voter is named as in its own list of voters, which is where the other nodes expect it. */
   private static Remoting ofController(BrokerConfig config, List<Voter> voters) {
     Listener bound = config.listeners().forControllers().get(0);
     Address advertised =

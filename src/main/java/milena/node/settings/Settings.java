@@ -116,14 +116,11 @@ public record Settings(
         && (hasRegistry || !name.startsWith("milena.rest."));
   }
 
-  /** HOCON has further notations for booleans and numbers. */
+  /** HOCON has further words for booleans. */
   private String text(Setting setting) {
     String text = config.getString(setting.name());
-    if (setting.type() == ConfigDef.Type.BOOLEAN && text.matches("on|off|yes|no")) {
-      return Boolean.toString(config.getBoolean(setting.name()));
-    }
-    return setting.type() == ConfigDef.Type.INT && text.matches("\\d+\\.0+")
-        ? Integer.toString(config.getInt(setting.name()))
+    return setting.type() == ConfigDef.Type.BOOLEAN && text.matches("on|off|yes|no")
+        ? Boolean.toString(config.getBoolean(setting.name()))
         : text;
   }
 

@@ -88,7 +88,7 @@ public class BrokerLifecycleTest extends JUnitSuite {
                         OutageLog.WARNINGS,
                         List::of,
                         leaders,
-                        () -> DurabilityReport.NONE))));
+                        () -> new DurabilityReport(1, List.of())))));
   }
 
   /** Reports each message after it was handled. */

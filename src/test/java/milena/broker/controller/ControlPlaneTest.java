@@ -113,7 +113,7 @@ public class ControlPlaneTest extends JUnitSuite {
                       OutageLog.WARNINGS,
                       List::of,
                       new FakeLeaderships(),
-                      () -> DurabilityReport.NONE)));
+                      () -> new DurabilityReport(1, List.of()))));
       standing.whenActive().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 

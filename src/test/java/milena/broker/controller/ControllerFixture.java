@@ -23,6 +23,7 @@ import milena.common.Outcome;
 import milena.common.Problems;
 import milena.common.config.TestSettings;
 import milena.metadata.ClusterImage;
+import milena.metadata.DurabilityReport;
 import milena.metadata.FormatVersion;
 import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
@@ -151,8 +152,8 @@ public abstract class ControllerFixture extends JUnitSuite {
                 replyTo,
                 null,
                 null,
-                null,
-                null));
+                List.of(),
+                new DurabilityReport(1, List.of())));
   }
 
   Errors create(String topic, int partitions, boolean validateOnly) {

@@ -92,7 +92,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
       long sentEpoch = ms <= 4_000 ? epoch : epoch - 1;
       queued.arrived(
           new Controller.BrokerHeartbeat(
-              1, sentEpoch, 0, false, false, List.of(), null, null, null, null, null));
+              1, sentEpoch, 0, false, false, List.of(), null, null, null, List.of(), null));
       assertEquals(
           "after " + ms + " ms",
           ms < 4_800,

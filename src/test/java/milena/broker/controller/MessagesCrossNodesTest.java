@@ -173,7 +173,6 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             ref(MirrorCommands.MirrorsChanged.class)),
         new MirrorCommands.PromoteMirrors(
             "old", Optional.empty(), ref(MirrorCommands.MirrorsChanged.class)),
-        new MirrorCommands.MarkCaughtUp(List.of("t"), ref(MirrorCommands.MirrorsChanged.class)),
         new MirrorCommands.StopMirrors(
             List.of(
                 new StoppedPartition(
@@ -306,7 +305,7 @@ public class MessagesCrossNodesTest extends JUnitSuite {
             MetadataHistory.of(ClusterImage.EMPTY),
             0,
             Set.of(ID)),
-        new Controller.NodeAnnounced(Outcome.SUCCESS, List.of(2), 12, 3_000),
+        new Controller.NodeAnnounced(Outcome.SUCCESS, 12, 3_000),
         new Controller.SuspectNode(1, -7),
         new Controller.NodeEnds(1, -7, ref(Controller.NodeEnded.class)),
         new Controller.NodeEnded(FAILED),

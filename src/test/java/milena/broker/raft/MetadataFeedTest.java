@@ -36,6 +36,7 @@ import org.scalatestplus.junit.JUnitSuite;
 
 /** A follower gets all events from a voter's feed, wherever it starts. */
 public class MetadataFeedTest extends JUnitSuite {
+  private static final MetadataHistory NO_HISTORY = MetadataHistory.of(ClusterImage.EMPTY);
   private static final int LEADER = 2;
 
   private ActorTestKit kit;
@@ -211,7 +212,7 @@ public class MetadataFeedTest extends JUnitSuite {
     long snapshot = -1;
     int total = Integer.MAX_VALUE;
     while (parts.size() < total) {
-      feed.tell(new MetadataFeed.Ask(7, 0, snapshot, parts.size(), probe.ref(), null));
+      feed.tell(new MetadataFeed.Ask(7, 0, snapshot, parts.size(), probe.ref(), NO_HISTORY));
       MetadataFeed.Chunk chunk = probe.expectMessageClass(MetadataFeed.Chunk.class);
       assertEquals(parts.size(), chunk.offset());
       parts.writeBytes(chunk.bytes());
@@ -220,7 +221,7 @@ public class MetadataFeedTest extends JUnitSuite {
       voter.write(event(parts.size()));
     }
     assertEquals(big, ImageCodec.decode(parts.toByteArray()));
-    feed.tell(new MetadataFeed.Ask(8, snapshot, -1, 0, probe.ref(), null));
+    feed.tell(new MetadataFeed.Ask(8, snapshot, -1, 0, probe.ref(), NO_HISTORY));
     MetadataFeed.Entries entries = probe.expectMessageClass(MetadataFeed.Entries.class);
     assertEquals(8, entries.number());
     assertEquals(snapshot + 1, entries.first());
@@ -246,7 +247,7 @@ public class MetadataFeedTest extends JUnitSuite {
             new FollowedMetadataLog(failures.ref()::tell), turn -> voter.ref(), 0, blocking));
     MetadataFeed.Ask ask = voter.receiveMessage();
     byte[] later = {Byte.MAX_VALUE, 0};
-    ask.replyTo().tell(new MetadataFeed.Entries(ask.number(), 1, 1, 1, List.of(later), null));
+    ask.replyTo().tell(new MetadataFeed.Entries(ask.number(), 1, 1, 1, List.of(later), Map.of()));
     failures.expectMessageClass(LaterReleaseException.class);
   }
 

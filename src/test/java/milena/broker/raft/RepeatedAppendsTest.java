@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import milena.metadata.ClusterImage;
+import milena.metadata.MetadataHistory;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -86,7 +88,12 @@ public class RepeatedAppendsTest extends JUnitSuite {
 
   private void send(int index, ActorRef<RaftEndpoint.Answer> replyTo) {
     endpoint.tell(
-        new RaftEndpoint.Call(RaftRpc.Kind.APPEND_ENTRIES, append(index), replyTo, null, null));
+        new RaftEndpoint.Call(
+            RaftRpc.Kind.APPEND_ENTRIES,
+            append(index),
+            replyTo,
+            null,
+            MetadataHistory.of(ClusterImage.EMPTY)));
   }
 
   @Test

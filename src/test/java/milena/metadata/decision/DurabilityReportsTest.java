@@ -44,7 +44,7 @@ public class DurabilityReportsTest extends JUnitSuite {
 
     assertEquals(Set.of(), promiseAt(generations, 4L));
     assertEquals(PROMISED, promiseAt(generations, 5L));
-    assertEquals("release 0.6 has none", PROMISED, promiseAt(generations, null));
+    assertEquals("a directory without a generation", PROMISED, promiseAt(generations, null));
   }
 
   @Test

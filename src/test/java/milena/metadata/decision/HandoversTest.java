@@ -9,15 +9,12 @@ import java.util.List;
 import java.util.Set;
 import milena.common.TopicIdPartition;
 import milena.metadata.ClusterImage;
-import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.Leadership;
-import milena.metadata.MemberNode;
 import milena.metadata.PartitionImage;
 import milena.metadata.Release;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.decision.BrokerDecisions.Heartbeat;
-import milena.metadata.decision.NodeSessions.Claim;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
@@ -64,16 +61,6 @@ public class HandoversTest extends JUnitSuite {
     image = image.applyAll(handovers.complete(image, 1, releaseOf(0)));
     assertEquals(1, partition().leader());
     assertEquals(1, partition().leaderEpoch());
-  }
-
-  @Test
-  public void aLeaderOfThePreviousReleaseIsReplacedAtOnce() {
-    MemberNode old = new MemberNode(1, "host", 1, 10, true);
-    int version = FormatVersion.WITH_HANDOVERS - 1;
-    image = Images.after(image, MembershipDecisions.announce(image, old, version, Claim.GRANTED));
-    demote(1);
-    wantedFrom(1);
-    assertEquals(2, partition().leader());
   }
 
   @Test
@@ -141,7 +128,7 @@ public class HandoversTest extends JUnitSuite {
   }
 
   private List<TopicIdPartition> wantedFrom(int leader) {
-    image = image.applyAll(handovers.check(image));
+    handovers.check(image);
     return handovers.wantedFrom(leader).stream().map(Leadership::id).toList();
   }
 

@@ -22,7 +22,6 @@ import milena.metadata.HiddenConfig;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
-import milena.metadata.format.ImageCodec;
 import milena.metadata.keys.KeyNames;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
@@ -76,15 +75,6 @@ public class KeyDecisionsTest extends JUnitSuite {
     assertFalse(AnnouncedKeys.isInUse(image));
     assertTrue(announce(1, SHOP, true).ok());
     assertTrue(AnnouncedKeys.isInUse(image));
-  }
-
-  @Test
-  public void earlierReleasesReadTheMetadataUntilAKeyIsUsedAndNeverAgain() {
-    assertEquals(FormatVersion.OLDEST, FormatVersion.of(ImageCodec.events(image)));
-    assertTrue(alter(TOPIC, false, ENCRYPTION_KEY, "shop").ok());
-    assertTrue(alter(TOPIC, false, ENCRYPTION_KEY, "").ok());
-    ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
-    assertEquals(FormatVersion.WITH_ENCRYPTION, FormatVersion.of(ImageCodec.events(stored)));
   }
 
   @Test

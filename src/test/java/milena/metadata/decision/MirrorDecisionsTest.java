@@ -34,7 +34,6 @@ import milena.metadata.NewTopic;
 import milena.metadata.NodeVersion;
 import milena.metadata.PartitionImage;
 import milena.metadata.VerifiedImage;
-import milena.metadata.format.ImageCodec;
 import milena.metadata.mirror.AclDifference;
 import milena.metadata.mirror.MirrorSource;
 import milena.metadata.mirror.MirrorTopic;
@@ -81,9 +80,8 @@ public class MirrorDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aSourceLocksOutEarlierReleases() {
+  public void aSourceRaisesTheNextProducerId() {
     assertEquals(Errors.NONE, start(false, Map.of()));
-    assertEquals(FormatVersion.WITH_MIRRORS, FormatVersion.of(ImageCodec.events(image)));
     assertEquals(START_MS, image.nextProducerId());
   }
 

@@ -49,9 +49,8 @@ public class NodeClocksTest extends JUnitSuite {
   }
 
   @Test
-  public void nodesOfEarlierReleasesDelayExpiryOnlyBriefly() {
+  public void silentNodesDelayExpiryOnlyBriefly() {
     announce(1, RIGHT_MS);
-    announce(2, 0);
     assertTrue(expires(RIGHT_MS, NodeClocks.WAIT_MS));
   }
 }

@@ -5,17 +5,11 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import java.util.List;
-import java.util.Map;
 import milena.common.Outcome;
-import milena.common.config.DeliveryDelay;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.FormatVersion;
 import milena.metadata.Images;
 import milena.metadata.MemberNode;
-import milena.metadata.TopicEvent;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -47,7 +41,7 @@ public class NodeReleasesTest extends JUnitSuite {
 
   @Test
   public void aNodeThatMeetsAnOlderOneSaysWhichReleaseToInstallFirst() {
-    for (int version : List.of(0, FormatVersion.WITH_TIERING, OF_0_4, OF_0_6)) {
+    for (int version : List.of(0, OF_0_4, OF_0_6)) {
       Outcome rejection = start(withOtherAt(version), true);
       assertEquals(Errors.DUPLICATE_BROKER_REGISTRATION, rejection.toError());
       assertTrue(
@@ -72,34 +66,5 @@ public class NodeReleasesTest extends JUnitSuite {
     assertTrue(rejection.message(), rejection.message().contains("Install 0.7 or later"));
     assertTrue(
         NodeReleases.checkAnnouncement(withOtherAt(OF_0_4), OTHER, OF_0_4, node -> true).ok());
-  }
-
-  @Test
-  public void aDelayNeverMeetsANodeThatIgnoresIt() {
-    Map<String, String> delay = Map.of(DeliveryDelay.SETTING, "1000");
-    ClusterImage mixed = withOtherAt(OF_0_6);
-    ClusterImage stopped =
-        Images.after(mixed, MembershipDecisions.gone(mixed, OTHER.id(), OTHER.uid()));
-    for (ClusterImage image : List.of(mixed, stopped)) {
-      assertTrue(
-          NodeReleases.checkDelay(image, delay).message().contains("Upgrade these first: 2."));
-      assertTrue(NodeReleases.checkDelay(image, Map.of()).ok());
-    }
-    ClusterImage upgraded = withOtherAt(FormatVersion.LATEST);
-    assertTrue(NodeReleases.checkDelay(upgraded, delay).ok());
-    assertTrue(
-        NodeReleases.checkAnnouncement(
-                upgraded, UPGRADED, FormatVersion.OF_PREVIOUS_RELEASE, node -> false)
-            .ok());
-
-    ClusterImage delayed =
-        upgraded
-            .apply(new TopicEvent.TopicCreated(new Uuid(1, 1), "t", List.of()))
-            .apply(
-                new ClusterEvent.ConfigsReplaced(
-                    new ConfigResource(ConfigResource.Type.TOPIC, "t"), delay));
-    Outcome downgrade = NodeReleases.checkAnnouncement(delayed, UPGRADED, OF_0_6, node -> false);
-    assertTrue(downgrade.message(), downgrade.message().contains("waiting records of t early"));
-    assertTrue(start(delayed, false).ok());
   }
 }

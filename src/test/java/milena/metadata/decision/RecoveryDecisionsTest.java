@@ -82,7 +82,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     stop(3, 2, 1);
     long uid = 100;
     for (int version :
-        List.of(FormatVersion.WITH_TIERING, FormatVersion.LATEST, FormatVersion.LATEST)) {
+        List.of(FormatVersion.WITH_DATA_CHECKS - 1, FormatVersion.LATEST, FormatVersion.LATEST)) {
       MemberNode run = new MemberNode(1, "host", 9093, uid++, true);
       image =
           Images.after(

@@ -10,17 +10,14 @@ import java.util.Map;
 import java.util.Set;
 import milena.common.Outcome;
 import milena.metadata.AclImage;
-import milena.metadata.ClusterEvent;
 import milena.metadata.ClusterImage;
 import milena.metadata.DelegationToken;
 import milena.metadata.Images;
-import milena.metadata.MetadataEvent;
 import milena.metadata.ScramKeys;
 import milena.metadata.SecurityEvent;
 import milena.metadata.SecurityImage;
 import milena.metadata.decision.SecurityDecisions.QuotaChange;
 import milena.metadata.decision.SecurityDecisions.UserChange;
-import milena.metadata.format.EventCodec;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -151,15 +148,6 @@ public class SecurityDecisionsTest extends JUnitSuite {
     assertEquals(
         Errors.NONE,
         create(new DelegationToken("later", "User:a", "User:a", List.of(), 11, 20, 20)));
-  }
-
-  /** Earlier releases read the metadata for as long as nobody uses what is new. */
-  @Test
-  public void onlyNewEventsHaveTheNewVersion() {
-    MetadataEvent old = new ClusterEvent.ClusterNamed("c");
-    MetadataEvent rule = new SecurityEvent.AclCreated(rule("t", "a", AclOperation.READ));
-    assertEquals(2, EventCodec.encode(List.of(old))[0]);
-    assertEquals(3, EventCodec.encode(List.of(old, rule))[0]);
   }
 
   @Test

@@ -24,7 +24,6 @@ import milena.metadata.Images;
 import milena.metadata.MemberNode;
 import milena.metadata.NewTopic;
 import milena.metadata.TopicImage;
-import milena.metadata.format.ImageCodec;
 import milena.metadata.recovery.RecoveryCodec;
 import milena.metadata.recovery.ReplicaState;
 import milena.metadata.recovery.Truncation.Verdict;
@@ -114,19 +113,6 @@ public class TieredTopicsTest extends JUnitSuite {
         Errors.INVALID_CONFIG, consent, alter(TOPIC, false, "remote.storage.enable=false"));
     assertRejected(Errors.INVALID_CONFIG, consent, alter(TOPIC, true, "retention.ms=5"));
     assertTrue(alter(TOPIC, false, "remote.storage.enable=false " + consent).ok());
-  }
-
-  @Test
-  public void settingsWithoutTieringKeepTheOldestFormat() {
-    assertTrue(alter(TOPIC, false, "remote.storage.enable=false local.retention.ms=5").ok());
-    assertEquals(FormatVersion.OLDEST, FormatVersion.of(ImageCodec.events(image)));
-  }
-
-  @Test
-  public void earlierReleasesCannotReadTheMetadataOnceATopicIsTiered() {
-    assertTrue(alter(TOPIC, false, "remote.storage.enable=TRUE").ok());
-    ClusterImage stored = ImageCodec.decode(ImageCodec.encode(image));
-    assertEquals(8, FormatVersion.of(ImageCodec.events(stored)));
   }
 
   @Test

@@ -11,7 +11,8 @@ public final class WillingLeaders {
   private WillingLeaders() {}
 
   public static Proposal<Boolean> handOver(Handovers handovers, ClusterImage image) {
-    List<MetadataEvent> events = new ArrayList<>(handovers.check(image));
+    handovers.check(image);
+    List<MetadataEvent> events = new ArrayList<>();
     for (int leader : image.brokers().keySet()) {
       List<Release> released = handovers.wantedFrom(leader).stream().map(Release::toAny).toList();
       events.addAll(handovers.complete(image.applyAll(events), leader, released));

@@ -30,7 +30,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** States and reports keep the forms that releases 0.4 and 0.5 write and read. */
+/** States and reports keep the forms that earlier releases stored, and that the last one reads. */
 public class RecoveryCodecTest extends JUnitSuite {
   private static final String TOPIC = Topic.TRANSACTION_STATE_TOPIC_NAME;
   private static final TopicIdPartition ID = new TopicIdPartition(Images.topicId(TOPIC), 0);

@@ -135,7 +135,7 @@ final class Originals implements AutoCloseable {
           .value()
           .contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     } catch (AuthorizationException e) {
-      return false; // earlier releases redrive without the DescribeConfigs ACL
+      return false; // a redrive needs no DescribeConfigs ACL
     }
   }
 

@@ -9,7 +9,6 @@ import milena.cli.client.CommandFailure;
 import milena.cli.client.DirectBrokerClient;
 import milena.common.ClientText;
 import milena.metadata.BalancerChange;
-import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -46,15 +45,12 @@ public final class BalancerLink implements AutoCloseable {
         String.class);
   }
 
-  /**
-   * Returns false if the cluster has no balancer, as Apache Kafka and Milena 0.4, or one that can't
-   * drain an unregistered broker, as 0.5.
-   */
+  /** Returns false if the cluster has no balancer, as Apache Kafka. */
   boolean changeIfSupported(BalancerChange change) {
     try {
       change(change);
       return true;
-    } catch (UnsupportedVersionException | BrokerIdNotRegisteredException e) {
+    } catch (UnsupportedVersionException e) {
       return false;
     }
   }

@@ -13,18 +13,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import milena.cli.client.BrokerChecks;
-import milena.cli.client.Configs;
 import milena.cli.client.Topics;
-import milena.common.Cordon;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 
 /** Looks up replica assignments, and starts and cancels partition reassignments. */
@@ -63,22 +59,10 @@ final class Moves {
     return new ReassignmentPlan(replicas);
   }
 
-  /**
-   * The brokers that may get new replicas, with their racks. Earlier releases show a cordon only in
-   * the setting.
-   */
+  /** The brokers that may get new replicas, with their racks. */
   static Map<Integer, String> targets(Admin admin, Collection<Node> up) {
     Map<Integer, String> racks = new TreeMap<>();
     up.forEach(node -> racks.put(node.id(), node.rack()));
-    List<ConfigResource> brokers = up.stream().map(node -> Configs.broker(node.id())).toList();
-    ifAllowed(admin.describeConfigs(brokers).all())
-        .forEach(
-            (broker, settings) -> {
-              ConfigEntry cordon = settings.get(Cordon.SETTING);
-              if (cordon != null && Cordon.ALL.equals(cordon.value())) {
-                racks.remove(Integer.valueOf(broker.name()));
-              }
-            });
     ifAllowed(admin.describeLogDirs(List.copyOf(racks.keySet())).allDescriptions())
         .forEach(
             (broker, directories) -> {

@@ -1,6 +1,5 @@
 package milena.kafka.api.data;
 
-import java.util.Arrays;
 import java.util.Optional;
 import milena.common.TaggedField;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
@@ -35,9 +34,6 @@ public record ConsumerStats(
   static final long NO_RECORD = -1;
   private static final int FIELDS = 10;
 
-  /** Leaders of earlier releases send only the first fields. */
-  private static final int FIELDS_MIN = 9;
-
   /** The response if no consumer is measured. */
   public static ConsumerStats unmeasured(int leader, long recordMs) {
     return new ConsumerStats(leader, recordMs, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -46,14 +42,13 @@ public record ConsumerStats(
   /** Reads the statistics from a response; empty if the leader doesn't support them. */
   public static Optional<ConsumerStats> in(ListOffsetsPartitionResponse response) {
     long[] sent = TaggedField.CONSUMER_STATS.getLongs(response);
-    if (sent.length < FIELDS_MIN) {
+    if (sent.length < FIELDS) {
       return Optional.empty();
     }
-    long[] each = Arrays.copyOf(sent, FIELDS);
     return Optional.of(
         new ConsumerStats(
-            each[0], each[1], each[2], each[3], each[4], each[5], each[6], each[7], each[8],
-            each[9]));
+            sent[0], sent[1], sent[2], sent[3], sent[4], sent[5], sent[6], sent[7], sent[8],
+            sent[9]));
   }
 
   /** Adds the statistics to a partition's response. */

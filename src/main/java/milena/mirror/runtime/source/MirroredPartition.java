@@ -73,7 +73,7 @@ final class MirroredPartition {
         .thenAcceptAsync(
             timeMs -> {
               if (timeMs >= 0) {
-                state.onLastRecordTime(Math.max(timeMs, config.caughtUpMs()));
+                state.onLastRecordTime(Math.max(timeMs, config.sinceMs()));
               }
             },
             client::execute);

@@ -2,8 +2,6 @@ package milena.kafka.api.data;
 
 import static org.junit.Assert.assertEquals;
 
-import java.nio.ByteBuffer;
-import java.util.stream.LongStream;
 import milena.broker.reading.ReadResult.Loading;
 import milena.common.TopicIdPartition;
 import milena.common.config.ThrottleConfig.Windows;
@@ -12,8 +10,6 @@ import milena.quota.ClientQuotas;
 import milena.quota.Quotas;
 import milena.quota.RequestQuota;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -37,20 +33,6 @@ public class ConsumerMetersTest extends JUnitSuite {
     assertEquals(
         new ConsumerStats(1, 5, 10_000, 2_000, 5_000, 1_000, 0, 0, 20, 0),
         after(10_000, 1_050_000));
-  }
-
-  @Test
-  public void earlierReleasesKnowTheFirstNineFieldsOfAPace() {
-    ByteBuffer nine = ByteBuffer.allocate(9 * Long.BYTES);
-    LongStream.rangeClosed(1, 9).forEach(nine::putLong);
-    ListOffsetsPartitionResponse earlier = new ListOffsetsPartitionResponse();
-    earlier.unknownTaggedFields().add(new RawTaggedField(10_000, nine.array()));
-    assertEquals(new ConsumerStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 0), ConsumerStats.in(earlier).get());
-
-    ListOffsetsPartitionResponse now = new ListOffsetsPartitionResponse();
-    new ConsumerStats(1, 2, 3, 4, 5, 6, 7, 8, 9, 10).addTo(now);
-    byte[] sent = now.unknownTaggedFields().get(0).data();
-    assertEquals(nine.flip(), ByteBuffer.wrap(sent, 0, nine.limit()));
   }
 
   @Test

@@ -49,19 +49,19 @@ public record LogDirsQueries(
         new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()));
   }
 
-  /** Returns the reported problems. Apache Kafka and earlier releases report none. */
+  /** Returns the reported problems. Apache Kafka reports none. */
   public static List<Problem> problemsIn(DescribeLogDirsResponseData response) {
     byte[] lines = TaggedField.PROBLEMS.get(response);
     return lines == null ? List.of() : Problem.decode(new String(lines, StandardCharsets.UTF_8));
   }
 
-  /** Empty from Apache Kafka and from earlier releases. */
+  /** Empty from Apache Kafka. */
   public static Optional<KeyStatus> keyStatusIn(DescribeLogDirsResponseData response)
       throws IOException {
     return fromJson(TaggedField.KEY_STATUS.get(response), KeyStatus.class);
   }
 
-  /** Empty from Apache Kafka and from earlier releases. */
+  /** Empty from Apache Kafka. */
   public static Optional<List<DeletedTopicStatus>> deletedTopicsIn(
       DescribeLogDirsResponseData response) throws IOException {
     return fromJson(TaggedField.DELETED_TOPICS.get(response), DeletedTopicStatus[].class)
@@ -77,7 +77,7 @@ public record LogDirsQueries(
                 .readValue(json, type));
   }
 
-  /** Returns a directory's status, which is UNKNOWN if an earlier release responded. */
+  /** Returns a directory's status, which is UNKNOWN from Apache Kafka. */
   public static DiskEncryption encryptionOf(DescribeLogDirsResult directory) {
     byte[] number = TaggedField.DISK_ENCRYPTION.get(directory);
     return Arrays.stream(DiskEncryption.values())
