@@ -143,7 +143,7 @@ public class LayeringTest extends JUnitSuite {
             "ValueDecoder",
             // skips the ids that a backup may lack
             "RestoredSchemas"),
-        usersOf("milena.schemas..", "milena.broker.schema"));
+        usersOf("milena.schemas.."));
   }
 
   @Test

@@ -8,6 +8,7 @@ import akka.actor.typed.ActorRefResolver;
 import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import akka.serialization.Serializer;
+import akka.serialization.Serializers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
@@ -41,6 +42,7 @@ import org.scalatestplus.junit.JUnitSuite;
  */
 public class ReleasedFormatsTest extends JUnitSuite {
   private static final String LAST_RELEASE = "0.7";
+  private static final int RELEASED_SERIALIZER = 33;
 
   /** The releases that brought new events. 0.2-pre is a development build. */
   private static final List<String> WITH_EVENTS = List.of("0.1", "0.2-pre", "0.3");
@@ -107,6 +109,7 @@ public class ReleasedFormatsTest extends JUnitSuite {
     try {
       Serialization serialization = SerializationExtension.get(kit.system());
       Serializer serializer = serialization.serializerFor(CborSerializable.class);
+      assertEquals(RELEASED_SERIALIZER, serializer.identifier());
       String ref =
           ActorRefResolver.get(kit.system())
               .toSerializationFormat(kit.createTestProbe(Object.class).ref());
@@ -118,6 +121,7 @@ public class ReleasedFormatsTest extends JUnitSuite {
                 .deserialize(
                     CBOR.writeValueAsBytes(sent), serializer.identifier(), line.substring(0, space))
                 .get();
+        assertEquals(line.substring(0, space), Serializers.manifestFor(serializer, message));
         // Bytes become text, as in the file.
         JsonNode now = CBOR.readTree(serialization.serialize(message).get());
         assertHasAll(line, sent, JSON.readTree(JSON.writeValueAsString(now)));

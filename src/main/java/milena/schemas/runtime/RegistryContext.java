@@ -12,7 +12,6 @@ import java.util.function.Function;
 import milena.broker.controller.Controller;
 import milena.broker.membership.ActorAddresses;
 import milena.broker.partition.PartitionRegistry;
-import milena.broker.schema.SchemaWriter;
 import milena.common.Outcome;
 import milena.common.Problems;
 import milena.common.config.QuorumConfig.Address;

@@ -16,16 +16,15 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import milena.broker.schema.SchemaFollower.Chunk;
-import milena.broker.schema.SchemaFollower.Command;
-import milena.broker.schema.SchemaFollower.Committed;
-import milena.broker.schema.SchemaFollower.Fetched;
-import milena.broker.schema.SchemaFollower.Position;
-import milena.broker.schema.SchemaFollower.Status;
-import milena.broker.schema.SchemaWriter;
 import milena.common.Problem;
 import milena.schemas.core.SchemaImage;
 import milena.schemas.core.SchemaLoader;
+import milena.schemas.runtime.SchemaFollower.Chunk;
+import milena.schemas.runtime.SchemaFollower.Command;
+import milena.schemas.runtime.SchemaFollower.Committed;
+import milena.schemas.runtime.SchemaFollower.Fetched;
+import milena.schemas.runtime.SchemaFollower.Position;
+import milena.schemas.runtime.SchemaFollower.Status;
 
 /**
  * Fetches {@code _schemas} from its leader, and publishes this broker's image. It is idle until the

@@ -9,14 +9,14 @@ import milena.broker.partition.PartitionView;
 import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.broker.reading.ReadRecords;
-import milena.broker.schema.SchemaFollower.Chunk;
-import milena.broker.schema.SchemaFollower.Entry;
-import milena.broker.schema.SchemaFollower.Position;
-import milena.broker.schema.SchemaFollower.Status;
 import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
 import milena.schemas.core.SchemaRecord;
+import milena.schemas.runtime.SchemaFollower.Chunk;
+import milena.schemas.runtime.SchemaFollower.Entry;
+import milena.schemas.runtime.SchemaFollower.Position;
+import milena.schemas.runtime.SchemaFollower.Status;
 import org.apache.kafka.common.utils.Utils;
 
 /** Reads the committed records of {@code _schemas} from one view of its leader. Reads block. */

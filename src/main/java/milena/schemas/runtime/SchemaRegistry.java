@@ -18,8 +18,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import milena.broker.schema.SchemaFollower;
-import milena.broker.schema.SchemaWriter;
 import milena.common.threads.ThreadFactories;
 import milena.common.threads.Threads;
 import milena.schemas.core.ChangeResult;

@@ -6,10 +6,17 @@ import static org.junit.Assert.assertTrue;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.testkit.typed.javadsl.SerializationTestKit;
 import akka.actor.typed.ActorRef;
+import akka.serialization.Serialization;
 import akka.serialization.SerializationExtension;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.NotSerializableException;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
@@ -17,10 +24,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import milena.broker.raft.MetadataFeed;
 import milena.broker.raft.QuorumState;
 import milena.broker.raft.RaftEndpoint;
@@ -481,6 +490,42 @@ public class MessagesCrossNodesTest extends JUnitSuite {
               .collect(Collectors.toSet()),
           sent);
     }
+  }
+
+  @Test
+  public void eachHasOneName() throws Exception {
+    Properties table = new Properties();
+    try (InputStream in = getClass().getResourceAsStream("/milena/messages.properties")) {
+      table.load(in);
+    }
+    List<String> messages = new ArrayList<>();
+    Path root = Path.of("target/classes");
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
+        String name =
+            root.relativize(file)
+                .toString()
+                .replace(File.separatorChar, '.')
+                .replaceAll(".class$", "");
+        Class<?> type = Class.forName(name, false, getClass().getClassLoader());
+        if (CborSerializable.class.isAssignableFrom(type) && !type.isInterface()) {
+          messages.add(name);
+        }
+      }
+    }
+    // The controller sends these only to itself.
+    messages.removeIf(name -> name.endsWith("$Internal") || name.endsWith("$Probed"));
+    assertEquals(messages.stream().sorted().toList(), table.values().stream().sorted().toList());
+  }
+
+  @Test
+  public void aClassIsNoName() throws IOException {
+    Serialization serialization = SerializationExtension.get(kit.system());
+    int id = serialization.serializerFor(CborSerializable.class).identifier();
+    byte[] noFields = {(byte) 0xA0};
+    Throwable failure =
+        serialization.deserialize(noFields, id, Outcome.class.getName()).failed().get();
+    assertEquals(NotSerializableException.class, failure.getClass());
   }
 
   @Test

@@ -1,4 +1,4 @@
-package milena.broker.schema;
+package milena.schemas.runtime;
 
 import java.util.List;
 import milena.common.CborSerializable;

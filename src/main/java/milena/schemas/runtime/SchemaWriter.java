@@ -1,4 +1,4 @@
-package milena.broker.schema;
+package milena.schemas.runtime;
 
 import akka.actor.typed.ActorRef;
 import milena.common.CborSerializable;
