@@ -39,16 +39,6 @@ public record NodeExecutors(
   /** Without a delay, a task would run on the caller's thread, not on the timer's. */
   private static final Duration SOON = Duration.ofMillis(1);
 
-  /**
-   * Creates executors without listeners, as in release 0.1.
-   *
-   * @deprecated Use the constructor with {@code ports}.
-   */
-  @Deprecated(since = "0.6")
-  public NodeExecutors(List<Executor> network, List<Executor> inner) {
-    this(network, inner, List.of());
-  }
-
   /** The executor of {@link #network} that carries the messages between nodes' actors. */
   public Executor remoting() {
     return network.get(network.size() - 1);

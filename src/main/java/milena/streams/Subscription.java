@@ -8,14 +8,7 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
 /** Describes the topics or partitions that a source reads; see {@link Subscriptions}. */
-public sealed interface Subscription
-    permits milena.streams.AutoSubscription, milena.streams.ManualSubscription {
-
-  /** The consumer group from {@code withGroupId} assigns the partitions. */
-  sealed interface AutoSubscription extends milena.streams.AutoSubscription {}
-
-  /** The partitions are given. */
-  sealed interface ManualSubscription extends milena.streams.ManualSubscription {}
+public sealed interface Subscription permits AutoSubscription, ManualSubscription {
 
   /** Topics by name. */
   record Topics(Set<String> names) implements AutoSubscription {
@@ -38,10 +31,10 @@ public sealed interface Subscription
       implements AutoSubscription {
 
     /** The same subscription, taken apart. */
-    public static Observed of(milena.streams.AutoSubscription subscription) {
+    public static Observed of(AutoSubscription subscription) {
       return subscription instanceof Observed observed
           ? observed
-          : new Observed((AutoSubscription) subscription, null, null);
+          : new Observed(subscription, null, null);
     }
 
     @Override

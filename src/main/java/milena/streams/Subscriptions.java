@@ -4,8 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import milena.streams.Subscription.AutoSubscription;
-import milena.streams.Subscription.ManualSubscription;
 import org.apache.kafka.common.TopicPartition;
 
 /** Creates subscriptions. */

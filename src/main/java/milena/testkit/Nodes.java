@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import milena.node.NodeHandle;
 import milena.streams.Brokers;
-import milena.testkit.process.Forwarded;
 
 /**
  * Controls the nodes of a {@link DisposableBroker} or {@link MilenaCluster}, in this JVM or
@@ -36,15 +35,6 @@ public interface Nodes extends AutoCloseable {
       String directory,
       ClientAccess access)
       implements Serializable {
-    public Plan(
-        Roles roles,
-        Map<String, String> settings,
-        Map<Integer, Map<String, String>> settingsOfNodes,
-        List<Topic> topics,
-        String directory) {
-      this(roles, settings, settingsOfNodes, topics, directory, ClientAccess.OPEN);
-    }
-
     /** A new map with the test's settings for one node. */
     public Map<String, String> settingsOf(int id) {
       Map<String, String> all = new LinkedHashMap<>(settings);
@@ -74,36 +64,18 @@ public interface Nodes extends AutoCloseable {
 
   int controllerId();
 
-  // These have defaults only so that implementations for 0.5 still compile.
+  int leaderOf(String topic, int partition);
 
-  @Forwarded
-  default int leaderOf(String topic, int partition) {
-    throw new UnsupportedOperationException();
-  }
+  int coordinatorOf(String groupId);
 
-  @Forwarded
-  default int coordinatorOf(String groupId) {
-    throw new UnsupportedOperationException();
-  }
+  void awaitInSync();
 
-  @Forwarded
-  default void awaitInSync() {
-    throw new UnsupportedOperationException();
-  }
+  void startStoppedNodes();
 
-  @Forwarded
-  default void startStoppedNodes() {
-    throw new UnsupportedOperationException();
-  }
-
-  @Forwarded
-  default void isolateNode(int id) {
-    throw new UnsupportedOperationException();
-  }
+  void isolateNode(int id);
 
   /** Fails if too many controllers are stopped for this node to start, and nobody starts them. */
-  @Forwarded
-  default void requireMajorityWith(int id) {}
+  void requireMajorityWith(int id);
 
   void startNode(int id);
 

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import milena.client.Calls;
 import milena.common.OffsetAndEpoch;
+import milena.streams.AutoSubscription;
 import milena.streams.ConsumerSettings;
 import milena.streams.ManualSubscription;
 import milena.streams.Subscription;
@@ -161,7 +162,7 @@ final class PartitionFeeds {
       return CompletableFuture.completedFuture(partitionsOf(manual));
     }
     CompletionStage<Set<String>> names =
-        Observed.of((Subscription.AutoSubscription) subscription).topics() instanceof Topics named
+        Observed.of((AutoSubscription) subscription).topics() instanceof Topics named
             ? CompletableFuture.completedFuture(named.names())
             : queries.matching(subscription.matching().orElseThrow(), limit);
     return names

@@ -124,14 +124,6 @@ public final class Consumer {
     return partitioned(settings, subscription, null, ElementMapper.plain());
   }
 
-  /** The same; applications that were compiled against earlier releases link to this method. */
-  public static <K, V>
-      Source<Pair<TopicPartition, Source<ConsumerRecord<K, V>, NotUsed>>, Control>
-          plainPartitionedSource(
-              ConsumerSettings<K, V> settings, Subscription.AutoSubscription subscription) {
-    return plainPartitionedSource(settings, (AutoSubscription) subscription);
-  }
-
   /**
    * Emits a source for each partition that the group assigns, with offsets to commit. Such a source
    * completes when the partition is assigned to another member, and fails when the outer source
@@ -143,14 +135,6 @@ public final class Consumer {
           committablePartitionedSource(
               ConsumerSettings<K, V> settings, AutoSubscription subscription) {
     return commitWithMetadataPartitionedSource(settings, subscription, record -> "");
-  }
-
-  /** The same; applications that were compiled against earlier releases link to this method. */
-  public static <K, V>
-      Source<Pair<TopicPartition, Source<CommittableMessage<K, V>, NotUsed>>, Control>
-          committablePartitionedSource(
-              ConsumerSettings<K, V> settings, Subscription.AutoSubscription subscription) {
-    return committablePartitionedSource(settings, (AutoSubscription) subscription);
   }
 
   /**

@@ -20,12 +20,6 @@ public record Bundle(Path directory, Path cached) {
   /** The system property that names a directory to take instead, such as an unpacked archive. */
   public static final String DIRECTORY_PROPERTY = "milena.test.bundle";
 
-  /**
-   * @deprecated Use {@link #DIRECTORY_PROPERTY}.
-   */
-  @Deprecated(since = "0.6")
-  public static final String FOLDER_PROPERTY = DIRECTORY_PROPERTY;
-
   private static final String JAR = "milena.jar";
   private static final String PACKED = "bundle.zip";
   private static final String CHECKSUM = PACKED + ".sha";
@@ -74,14 +68,6 @@ public record Bundle(Path directory, Path cached) {
         }
       }
     }
-  }
-
-  /**
-   * @deprecated Use {@link #directory()}.
-   */
-  @Deprecated(since = "0.6")
-  public Path folder() {
-    return directory;
   }
 
   Path jar() {

@@ -100,7 +100,7 @@ final class Caller {
             method.getParameterCount() == 0
                 ? null
                 : new Object[] {arguments[0] == proxy ? this : null});
-      } else if (method.isDefault() && !method.isAnnotationPresent(Forwarded.class)) {
+      } else if (method.isDefault()) {
         return InvocationHandler.invokeDefault(proxy, method, arguments);
       }
       Object response = call(new Pipe.Call(objectId, method.toString(), arguments));
