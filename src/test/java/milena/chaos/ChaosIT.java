@@ -4,6 +4,9 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
 import java.util.List;
+import milena.chaos.process.Namespaces;
+import milena.chaos.process.SlowDisk;
+import milena.testing.Prerequisite;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -26,6 +29,8 @@ public class ChaosIT extends JUnitSuite {
 
   @Test
   public void nothingIsLostWhateverBreaks() throws Exception {
+    Prerequisite.requireInCi("network namespaces", Namespaces.possible());
+    Prerequisite.requireInCi("Linux and gcc", SlowDisk.isPossible());
     ChaosRun.Options options =
         ChaosMain.options(seeds.seed(), MINUTES == 0 ? BRIEF_SECONDS : MINUTES * 60);
     ChaosRun.Result result = ChaosRun.run(options);

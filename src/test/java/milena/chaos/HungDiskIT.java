@@ -4,7 +4,6 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import milena.chaos.process.ProcessCluster;
 import milena.chaos.process.SlowDisk;
 import milena.it.fixture.Await;
 import milena.it.fixture.ToolProcess;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -39,7 +39,7 @@ import org.scalatestplus.junit.JUnitSuite;
 public class HungDiskIT extends JUnitSuite {
   @Test
   public void aHungControllerIsReplacedFencedAndReported() throws Exception {
-    assumeTrue(SlowDisk.isPossible());
+    Prerequisite.require("Linux and gcc", SlowDisk.isPossible());
     try (ProcessCluster cluster = threeNodes();
         Admin admin = cluster.admin()) {
       cluster.startAll();
@@ -56,7 +56,7 @@ public class HungDiskIT extends JUnitSuite {
 
   @Test
   public void votersWithSlowDisksElectAControllerAtStartupAndAfterACrash() throws Exception {
-    assumeTrue(SlowDisk.isPossible());
+    Prerequisite.require("Linux and gcc", SlowDisk.isPossible());
     try (ProcessCluster cluster = threeNodes()) {
       cluster.nodes().forEach(node -> node.disk().delay(SlowDisk.METADATA, 300));
       cluster.startAll();

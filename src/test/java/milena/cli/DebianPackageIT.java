@@ -3,12 +3,12 @@ package milena.cli;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import org.junit.Assert;
 import org.junit.Before;
@@ -42,8 +42,8 @@ public class DebianPackageIT extends JUnitSuite {
 
   @Before
   public void makeSystem() throws Exception {
-    assumeTrue(
-        "only root on Debian can install packages",
+    Prerequisite.require(
+        "root, dpkg and systemd-sysusers",
         System.getProperty("user.name").equals("root")
             && Files.exists(Path.of("/usr/bin/dpkg"))
             && Files.exists(Path.of("/usr/bin/systemd-sysusers")));

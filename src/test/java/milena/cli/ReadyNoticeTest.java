@@ -19,9 +19,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import milena.testing.Prerequisite;
 import milena.testing.Programs;
 import milena.testing.Slow;
-import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -33,7 +33,7 @@ public class ReadyNoticeTest extends JUnitSuite {
 
   @Test
   public void systemdIsToldInOneDatagram() throws Exception {
-    Assume.assumeTrue("only Linux has systemd", Epoll.isAvailable());
+    Prerequisite.require("epoll", Epoll.isAvailable());
     String file = folder.getRoot().toPath().resolve("notify").toString();
     assertEquals("READY=1", sentTo(file, file));
     assertEquals("READY=1", sentTo("@" + file, "\0" + file));
@@ -44,7 +44,7 @@ public class ReadyNoticeTest extends JUnitSuite {
   @Test
   @Category(Slow.class)
   public void systemdIsToldWithoutANativeLibrary() throws Exception {
-    Assume.assumeTrue("systemd is installed", Files.exists(Path.of("/usr/bin/systemd-notify")));
+    Prerequisite.require("systemd-notify", Files.exists(Path.of("/usr/bin/systemd-notify")));
     String file = folder.getRoot().toPath().resolve("notify").toString();
     String withoutLibrary = "-Dio.netty.transport.noNative=true";
     ProcessBuilder sender =

@@ -21,7 +21,6 @@ import milena.testing.Slow;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -43,7 +42,6 @@ public class DumpLogIT extends JUnitSuite {
 
   @Test
   public void kafkaReadsAllFilesWithoutErrors() throws Exception {
-    Assume.assumeTrue("Kafka's jars are in " + JARS, JARS.toFile().isDirectory());
     Path directory = folder.getRoot().toPath().resolve("t-0");
     write(directory);
     List<String> said = new ArrayList<>();

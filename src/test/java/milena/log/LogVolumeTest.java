@@ -3,7 +3,6 @@ package milena.log;
 import static milena.log.TestBatches.NOW;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import java.io.IOException;
 import java.lang.ref.Reference;
@@ -29,6 +28,7 @@ import milena.log.PartitionLog.OpenOptions;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
+import milena.testing.Prerequisite;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -98,7 +98,7 @@ public class LogVolumeTest extends JUnitSuite {
 
   @Test
   public void aStartAfterACrashReadsNothingBelowTheRecoveryPoint() throws Exception {
-    assumeTrue(Files.exists(THREAD_IO));
+    Prerequisite.require(THREAD_IO.toString(), Files.exists(THREAD_IO));
     bytesReadAtStart(2, 10); // loads the classes
     long smallBytes = bytesReadAtStart(4, TRANSACTIONS / 4);
     // A search reads a few more pages of a larger index, and the list has a line for each segment.

@@ -19,15 +19,15 @@ import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.log.disk.BootMark;
 import milena.record.AppendOrigin;
+import milena.testing.Prerequisite;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.Assume;
 import org.junit.Test;
 
 /** Tests how a replica handles disk failures and unexpected errors. */
 public class ReplicaFailureTest extends ReplicaFixture {
   @Test
   public void aFailingDiskTakesItsReplicasOffline() throws IOException {
-    Assume.assumeTrue(Files.exists(Path.of("/dev/full")));
+    Prerequisite.require("/dev/full", Files.exists(Path.of("/dev/full")));
     BootMark.replace(node.directory.path());
     LogConfig small = TestSettings.topic(Map.of("internal.segment.bytes", 1024));
     ActorRef<Command> leader = node.leader(0, small);

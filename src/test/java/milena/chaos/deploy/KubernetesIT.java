@@ -4,7 +4,6 @@ import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertNotEquals;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -21,6 +20,7 @@ import milena.chaos.process.NodeProcess;
 import milena.chaos.process.Shell;
 import milena.it.fixture.Await;
 import milena.testing.Extended;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import org.junit.After;
 import org.junit.AfterClass;
@@ -57,8 +57,8 @@ public class KubernetesIT extends JUnitSuite {
 
   @BeforeClass
   public static void buildTheImage() throws IOException {
-    assumeTrue(
-        "needs root, and the programs of deploy/helm/test",
+    Prerequisite.require(
+        "root, and the programs of deploy/helm/test",
         Namespaces.possible() && Shell.succeeds("kube-apiserver --version"));
     store = Files.createTempDirectory("podman");
     podman = Podman.withImage(store);

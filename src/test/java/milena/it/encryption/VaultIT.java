@@ -7,7 +7,6 @@ import static milena.encryption.runtime.KeySettings.UNWRAP;
 import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -27,6 +26,7 @@ import milena.it.fixture.Await;
 import milena.it.fixture.Installed;
 import milena.node.MilenaNode;
 import milena.node.Warnings;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import org.junit.After;
 import org.junit.Before;
@@ -49,7 +49,7 @@ public class VaultIT extends JUnitSuite {
 
   @Before
   public void startVault() throws IOException {
-    assumeTrue("Vault is not installed.", Installed.isPresent("vault", "version"));
+    Prerequisite.require("Vault", Installed.isPresent("vault", "version"));
     root = folder.getRoot().toPath();
     try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       address = "127.0.0.1:" + free.getLocalPort();

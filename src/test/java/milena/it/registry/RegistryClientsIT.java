@@ -1,7 +1,6 @@
 package milena.it.registry;
 
 import static org.junit.Assert.assertEquals;
-import static org.junit.Assume.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,6 +16,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import milena.testkit.TopicRecord;
 import milena.testkit.junit4.MilenaRule;
@@ -139,8 +139,8 @@ public class RegistryClientsIT extends JUnitSuite {
 
   private static StockTool python(String mode, String input) {
     String python = System.getenv("SCHEMA_CLIENT_PYTHON");
-    assumeTrue(
-        "Set SCHEMA_CLIENT_PYTHON to a Python with confluent-kafka 2.14, as .ci/run does.",
+    Prerequisite.require(
+        "a Python with confluent-kafka 2.14 in SCHEMA_CLIENT_PYTHON, as .ci/run installs it",
         python != null);
     return run(input, python, "-Xutf8", "serializers.py", BROKER.schemaRegistryUrl(), mode);
   }

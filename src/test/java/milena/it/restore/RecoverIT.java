@@ -31,6 +31,7 @@ import milena.log.disk.LogFiles;
 import milena.node.CannotStart;
 import milena.node.FreePorts;
 import milena.node.storage.HistoryMark;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -39,7 +40,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.After;
 import org.junit.Assert;
-import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -353,7 +353,7 @@ public class RecoverIT extends JUnitSuite {
     Files.move(path("1"), path("files"));
     String disk = Files.createDirectory(path("1")).toString();
     List<String> mount = List.of("mount", "-t", "tmpfs", "-o", "size=40m", "it", disk);
-    Assume.assumeTrue("a tmpfs can't be mounted here", StockTool.run("", mount).exitCode() == 0);
+    Prerequisite.require("the right to mount a tmpfs", StockTool.run("", mount).exitCode() == 0);
     try {
       StockTool.run("", List.of("cp", "-a", path("files") + "/.", disk)).succeeded();
       long freeBytes = Files.getFileStore(path("1")).getUsableSpace();

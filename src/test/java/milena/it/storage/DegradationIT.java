@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.DescribeReplicaLogDirsResult.ReplicaLogDirInfo;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.junit.After;
-import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -295,8 +295,8 @@ public class DegradationIT extends JUnitSuite {
   private Path freezableDisk() throws IOException {
     Path disk = folder.newFolder("hung").toPath();
     Path image = folder.getRoot().toPath().resolve("image");
-    Assume.assumeTrue(
-        "a file system can't be mounted here",
+    Prerequisite.require(
+        "the right to mount an ext4 image",
         succeeds(
             "sh",
             "-c",
@@ -315,8 +315,8 @@ public class DegradationIT extends JUnitSuite {
 
   private Path smallDisk(String name) throws IOException {
     Path disk = folder.newFolder(name).toPath();
-    Assume.assumeTrue(
-        "a tmpfs can't be mounted here",
+    Prerequisite.require(
+        "the right to mount a tmpfs",
         succeeds("mount", "-t", "tmpfs", "-o", "size=32m", "it", disk));
     mounts.add(disk);
     return disk;

@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import milena.cli.client.Topics;
 import milena.it.fixture.Await;
 import milena.it.fixture.StockTool;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.After;
 import org.junit.Assert;
-import org.junit.Assume;
 import org.junit.Before;
 import org.junit.Rule;
 import org.junit.Test;
@@ -47,7 +47,7 @@ public class FullDiskIT extends JUnitSuite {
     for (String node : List.of("1", "2")) {
       Path disk = folder.newFolder(node).toPath();
       List<String> mount = List.of("mount", "-t", "tmpfs", "-o", "size=30m", "it", disk.toString());
-      Assume.assumeTrue("a tmpfs can't be mounted here", StockTool.run("", mount).exitCode() == 0);
+      Prerequisite.require("the right to mount a tmpfs", StockTool.run("", mount).exitCode() == 0);
       disks.add(disk);
     }
     MilenaCluster.Builder plan =

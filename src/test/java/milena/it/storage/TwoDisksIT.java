@@ -15,6 +15,7 @@ import milena.it.fixture.StockTool;
 import milena.it.fixture.ToolProcess;
 import milena.node.MilenaNode;
 import milena.testing.Described;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.junit.Assume;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
@@ -132,8 +132,8 @@ public class TwoDisksIT extends JUnitSuite {
   public void aFullDiskRejectsOnlyItsOwnRecords() throws Exception {
     first = folder.newFolder("first").toPath();
     second = folder.newFolder("second").toPath();
-    Assume.assumeTrue(
-        "a file system of its own can't be mounted here",
+    Prerequisite.require(
+        "the right to mount a tmpfs",
         StockTool.run("", List.of("mount", "-t", "tmpfs", "-o", "size=6m", "it", "" + second))
                 .exitCode()
             == 0);
@@ -150,8 +150,8 @@ public class TwoDisksIT extends JUnitSuite {
     second = folder.newFolder("second").toPath();
     try {
       for (Path each : List.of(first, second)) {
-        Assume.assumeTrue(
-            "a file system of its own can't be mounted here",
+        Prerequisite.require(
+            "the right to mount a tmpfs",
             StockTool.run("", List.of("mount", "-t", "tmpfs", "-o", "size=16m", "it", "" + each))
                     .exitCode()
                 == 0);

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import milena.it.fixture.Await;
+import milena.it.fixture.Installed;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.it.fixture.ToolProcess;
@@ -39,7 +39,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.AfterClass;
-import org.junit.Assume;
 import org.junit.BeforeClass;
 import org.junit.ClassRule;
 import org.junit.Test;
@@ -372,9 +371,7 @@ public class EverydayToolsIT extends JUnitSuite {
 
   @Test
   public void zshCompletesNames() throws IOException {
-    Assume.assumeTrue(
-        Stream.of(System.getenv("PATH").split(File.pathSeparator))
-            .anyMatch(directory -> Files.isExecutable(Path.of(directory, "zsh"))));
+    Installed.require("zsh", "--version");
     createGroupWithShellSyntax();
     StockTool session =
         shell(

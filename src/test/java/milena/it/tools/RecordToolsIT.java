@@ -3,7 +3,6 @@ package milena.it.tools;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import milena.it.fixture.StockTool;
 import milena.it.fixture.TestBroker;
 import milena.it.fixture.ToolProcess;
+import milena.testing.Prerequisite;
 import milena.testing.Slow;
 import milena.testkit.DisposableBroker;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -210,7 +210,7 @@ public class RecordToolsIT extends JUnitSuite {
 
   @Test
   public void aFullDiskIsAFailureButAClosedPipeIsNot() {
-    assumeTrue(Files.exists(Path.of("/dev/full")));
+    Prerequisite.require("/dev/full", Files.exists(Path.of("/dev/full")));
     run("line\n".repeat(50_000), "produce piped").succeeded();
     assertErrors(1, "The output is incomplete", shell("> /dev/full"));
     assertEquals(List.of("line"), shell("| head -1").lines());

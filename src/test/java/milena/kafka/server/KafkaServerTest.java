@@ -4,7 +4,6 @@ import static org.junit.Assert.assertArrayEquals;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -37,6 +36,7 @@ import milena.metadata.ClusterImage;
 import milena.quota.ConnectionRates;
 import milena.record.RecordBatch;
 import milena.record.RecordCursor;
+import milena.testing.Prerequisite;
 import milena.testing.SeedRule;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -94,7 +94,7 @@ public class KafkaServerTest extends JUnitSuite {
 
   @Test
   public void aHungDiskClosesNewConnectionsOfBlockedEventLoops() throws Exception {
-    assumeTrue(Epoll.isAvailable());
+    Prerequisite.require("epoll", Epoll.isAvailable());
     CompletableFuture<Void> disk = new CompletableFuture<>();
     server.eventLoops().forEach(loop -> loop.execute(disk::join));
     try (Client early = new Client()) {
