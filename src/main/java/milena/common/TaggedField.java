@@ -58,9 +58,6 @@ public enum TaggedField {
    */
   ENCRYPTED_TOPIC(ApiKeys.METADATA, 10_001),
 
-  /** Request, one long: a broker's id. Response, empty: that broker is degraded or demoted. */
-  IS_DEGRADED(ApiKeys.METADATA, 10_002),
-
   /** Request and response partition, two longs: the bounds of a remote gap to skip. */
   SKIP_GAP(ApiKeys.DELETE_RECORDS, 10_000),
 

@@ -22,7 +22,6 @@ import milena.broker.raft.QuorumWatch;
 import milena.common.Problem;
 import milena.common.TaggedField;
 import milena.common.config.TierConfig;
-import milena.kafka.interbroker.DegradationQuery;
 import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.limits.FailingClients;
 import milena.metadata.ClusterImage;
@@ -33,7 +32,9 @@ import milena.metadata.mirror.MirrorSource;
 import milena.node.actors.BrokerParts;
 import milena.node.actors.NodeCore;
 import milena.node.actors.NodeFeature;
+import milena.node.network.DegradationQuery;
 import milena.node.network.NodePort;
+import milena.node.network.QuorumPeers;
 import milena.node.serving.BrokerNetwork;
 import milena.node.serving.ClientEviction;
 import milena.node.storage.ClockWatch;
@@ -59,7 +60,7 @@ final class ProblemWatch {
   private final NodeOutages absences;
   private final QuorumWatch voters;
   private final Optional<LinkCheck> links;
-  private final Optional<DegradationQuery> peers;
+  private final DegradationQuery query;
   private final List<FailingClients> clients = new ArrayList<>();
   private final Optional<ClientEviction> eviction;
   private final DegradationReports degradations;
@@ -86,14 +87,15 @@ final class ProblemWatch {
       RunState state,
       List<NodeFeature> features,
       Optional<BrokerNetwork> network,
-      Optional<NodePort> port) {
+      Optional<NodePort> port,
+      QuorumPeers peers) {
     this.core = core;
     this.state = state;
     this.features = features;
     this.absences = new NodeOutages(core.problems(), () -> core.log().voters().keySet());
     this.voters = new QuorumWatch(core.problems(), core.config().directories().metadata());
     this.links = network.map(each -> each.linkCheck(core.problems()));
-    this.peers = network.map(BrokerNetwork::degradationQuery);
+    this.query = new DegradationQuery(core.config().nodeId(), peers);
     network.ifPresent(each -> clients.add(each.server().failingClients()));
     port.ifPresent(each -> clients.add(each.server().failingClients()));
     this.eviction = network.map(BrokerNetwork::clientEviction);
@@ -183,11 +185,7 @@ final class ProblemWatch {
     broker
         .filter(parts -> parts.registration().isControllerSilent())
         .map(BrokerParts::lifecycle)
-        .ifPresent(
-            lifecycle ->
-                peers
-                    .orElseThrow()
-                    .ask(image, () -> lifecycle.tell(BrokerLifecycle.Degraded.INSTANCE)));
+        .ifPresent(lifecycle -> query.ask(() -> lifecycle.tell(BrokerLifecycle.Degraded.INSTANCE)));
     clients.forEach(each -> each.report(core.problems()));
     broker.ifPresent(
         parts ->

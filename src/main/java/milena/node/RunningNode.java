@@ -225,7 +225,7 @@ final class RunningNode implements NodeGuardian.EndListener {
     if (!state.started()) {
       throw removedException(); // after it had joined
     }
-    problemWatch = new ProblemWatch(core, state, features.all(), network, nodes.port());
+    problemWatch = new ProblemWatch(core, state, features.all(), network, nodes.port(), peers);
     problemWatch.start();
     SharedSettings.compare(settings, core.controllerClient());
     LOG.info(

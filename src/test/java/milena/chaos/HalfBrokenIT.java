@@ -3,7 +3,6 @@ package milena.chaos;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
-import static org.junit.Assume.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +20,8 @@ import milena.chaos.process.Namespaces;
 import milena.chaos.process.ProcessCluster;
 import milena.it.fixture.Await;
 import milena.it.fixture.ToolProcess;
+import milena.testing.Prerequisite;
+import milena.testing.SideBySide;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -34,12 +35,14 @@ import org.junit.After;
 import org.junit.Before;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
+import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
  * Clients can reach a broker that other nodes can't. No timeout of a request and no lag limit
  * expires during these tests, so only the brokers can end a wait.
  */
+@RunWith(SideBySide.class)
 @Category(Slow.class)
 public class HalfBrokenIT extends JUnitSuite {
   private static final String TOPIC = "t";
@@ -56,7 +59,7 @@ public class HalfBrokenIT extends JUnitSuite {
 
   @Before
   public void start() throws Exception {
-    assumeTrue(Namespaces.possible());
+    Prerequisite.require("network namespaces", Namespaces.possible());
     Path home = Path.of(System.getProperty("chaos.home", "target/chaos")).toAbsolutePath();
     home = Files.createTempDirectory(Files.createDirectories(home), "half-");
     network = Namespaces.create(NODES, home, 256);
@@ -103,6 +106,29 @@ public class HalfBrokenIT extends JUnitSuite {
       assertFalse(cluster.node(controller).hasSaid("Disconnecting all clients"));
       assertTrue(cluster.node(second).hasSaid("Disconnecting all clients"));
       links(second, List.of(first, controller), network::heal);
+    }
+  }
+
+  /** The controller hears its heartbeats, so it is never fenced, but no response reaches it. */
+  @Test
+  public void aLeaderThatCanOnlyConnectToTheControllersHandsOver() throws Exception {
+    try (Admin admin = cluster.admin()) {
+      int controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+      int leader = 1 + controller % NODES;
+      int other = 1 + leader % NODES;
+      var replicas = Map.of(0, List.of(leader, other, controller));
+      admin.createTopics(List.of(new NewTopic(TOPIC, replicas))).all().get();
+      Map<String, Object> config = Map.of("bootstrap.servers", cluster.bootstrapServers());
+      var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer());
+      producers.add(producer);
+      producer.send(new ProducerRecord<>(TOPIC, "before")).get();
+
+      for (int node : List.of(controller, other)) {
+        network.block(node, leader, cluster.brokerPort(leader));
+        network.block(node, leader, cluster.controllerPort(leader));
+        network.block(leader, node, cluster.brokerPort(node));
+      }
+      assertEquals(1, producer.send(new ProducerRecord<>(TOPIC, "after")).get().offset());
     }
   }
 

@@ -24,7 +24,6 @@ public class TaggedFieldTest extends JUnitSuite {
             "ListOffsets WAITING_RECORDS 10001",
             "Metadata RESTORE_TIME 10000",
             "Metadata ENCRYPTED_TOPIC 10001",
-            "Metadata IS_DEGRADED 10002",
             "DeleteRecords SKIP_GAP 10000",
             "OffsetCommit COPIED_OFFSETS 10000",
             "OffsetFetch MARK_COPIES 10000",

@@ -158,13 +158,15 @@ final class BrokerProcess implements ImageSource {
 
   /** Models {@code DegradationQuery}. */
   void askWhetherDegraded() {
-    SimulatedBroker peer = world.anyBroker();
+    int voter = world.random().nextInt(SimulatedQuorum.VOTERS);
+    int place = Network.controller(voter);
     world.network.send(
         broker.id,
-        peer.id,
+        place,
         () -> {
-          if (Degradation.of(peer.image(), broker.id, null).isInForce()) {
-            world.network.send(peer.id, broker.id, leaderships::releaseAll);
+          SimulatedController there = world.quorum.controllerOn(voter);
+          if (there != null && Degradation.of(there.image(), broker.id, null).isInForce()) {
+            world.network.respond(broker.id, place, leaderships::releaseAll);
           }
         });
   }

@@ -60,6 +60,17 @@ public class LastingFaultSimulationTest extends JUnitSuite {
   }
 
   @Test
+  public void aLeaderThatCanOnlyConnectToTheControllersIsReplaced() {
+    try (Trial trial = new Trial(seeds.seed(), true)) {
+      int leader = trial.world.decided(0).leader();
+      trial.world.network.impair(
+          (from, to) -> to == leader || from == leader && to > 0 ? Network.LOST : 0);
+      trial.requireWrites();
+      assertFalse(trial.world.quorum.image().brokers().get(leader).fenced());
+    }
+  }
+
+  @Test
   public void aSmallDiskIsDegradedWhenAFetchDoesNotFitAboveItsReserve() {
     try (Trial trial = new Trial(seeds.seed(), true)) {
       SimulatedBroker follower = trial.world.broker(2);
@@ -147,6 +158,10 @@ public class LastingFaultSimulationTest extends JUnitSuite {
 
     void requireWritesUnder(LastingFault fault) {
       fault.inject(world, victim);
+      requireWrites();
+    }
+
+    void requireWrites() {
       pass(FAULT_MS);
       onResponse(Errors.NONE);
       if (pausedMs > PAUSED_MAX_MS || elections() > ELECTIONS_MAX) {

@@ -45,6 +45,11 @@ final class Network {
     happenings.in(leastMs + extraMs + happenings.random().nextInt(late ? 600 : 10), arrives);
   }
 
+  /** Sends a response on the connection that its request has used, so it has that link's faults. */
+  void respond(int client, int server, Runnable arrives) {
+    send(client, server, arrives);
+  }
+
   /** What is sent arrives once or never, and may take so long that it is sent again meanwhile. */
   void sendSlowly(int from, int to, Runnable arrives) {
     boolean slow = faulty && happenings.random().nextInt(8) == 0;

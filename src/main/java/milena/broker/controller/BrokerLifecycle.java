@@ -73,7 +73,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     INSTANCE
   }
 
-  /** Another broker says that this one is degraded, and the controller's responses don't arrive. */
+  /** A voter says that this broker is degraded, and the controller's responses don't arrive. */
   public enum Degraded implements Command {
     INSTANCE
   }

@@ -69,7 +69,9 @@ public record NodeDialer(
   public CompletionStage<Channel> connect(Address address, Consumer<String> check) {
     return openToNode(address)
         .thenCompose(
-            channel -> greet(channel, address).thenApply(name -> checked(channel, name, check)));
+            channel ->
+                greet(channel, address, NodeConnections.GREETING)
+                    .thenApply(name -> checked(channel, name, check)));
   }
 
   private static Channel checked(Channel channel, String name, Consumer<String> check) {
@@ -82,11 +84,12 @@ public record NodeDialer(
     }
   }
 
-  /** Asks who listens at an address; the response is {@code id@host:port}. */
-  public CompletionStage<String> identify(Address address) {
+  /** Sends one request of {@link NodeConnections} over a connection of its own. */
+  public CompletionStage<String> ask(Address address, int request) {
     return openToNode(address)
         .thenCompose(
-            channel -> greet(channel, address).whenComplete((name, failure) -> channel.close()));
+            channel ->
+                greet(channel, address, request).whenComplete((text, failure) -> channel.close()));
   }
 
   /** Without an authentication, only its certificate shows that the peer is a node. */
@@ -152,8 +155,8 @@ public record NodeDialer(
     return stage;
   }
 
-  /** Logs in if the listener wants it, and gets the node's name. A failure closes the channel. */
-  private CompletionStage<String> greet(Channel channel, Address address) {
+  /** Logs in if the listener wants it, and sends the request. A failure closes the channel. */
+  private CompletionStage<String> greet(Channel channel, Address address, int greeting) {
     CompletionStage<Void> login = CompletableFuture.completedFuture(null);
     if (security != null && security.usesSasl()) {
       channel.writeAndFlush(Unpooled.copyInt(NodeConnections.LOGIN));
@@ -167,7 +170,7 @@ public record NodeDialer(
               .ready();
     }
     return login
-        .thenCompose(done -> ask(channel, Unpooled.copyInt(NodeConnections.GREETING)))
+        .thenCompose(done -> ask(channel, Unpooled.copyInt(greeting)))
         .thenApply(
             response -> {
               String text = StandardCharsets.UTF_8.decode(response).toString();

@@ -11,12 +11,16 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * on event loops.
  *
  * <p>A node's connection begins with the bytes of Akka's remoting. Before these, and after its
- * authentication if there is one, the node may send {@link #GREETING}. The response is a frame with
- * a text: {@link #name}, or {@link #REJECTED} and the reason.
+ * authentication if there is one, the node may send {@link #GREETING} or {@link #DEGRADED_BROKERS}.
+ * The response is a frame with a text: {@link #name} or {@link #degradedBrokers}, or else {@link
+ * #REJECTED} and the reason.
  */
 public interface NodeConnections {
   /** "NODE", which is too large for the length of a request. */
   int GREETING = 0x4E4F4445;
+
+  /** "NDEG". */
+  int DEGRADED_BROKERS = 0x4E444547;
 
   /**
    * "NLOG", which a node sends before its authentication, so that a failure isn't taken for a
@@ -43,6 +47,9 @@ public interface NodeConnections {
 
   /** This node as {@code id@host:port}. */
   String name();
+
+  /** The ids of the degraded and the demoted brokers, separated by commas. */
+  String degradedBrokers();
 
   /** Adds a handler to a node's channel, which gets all its bytes. */
   void accept(Channel channel, Peer peer);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import milena.kafka.authentication.SecureListener;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -104,13 +105,16 @@ final class NodeSwitch extends ByteToMessageDecoder {
       int first = in.getInt(in.readerIndex());
       if (first == NodeConnections.GREETING) {
         in.skipBytes(Integer.BYTES);
-        serveNode(ctx, true);
+        serveNode(ctx, Optional.of(nodes::name));
+      } else if (first == NodeConnections.DEGRADED_BROKERS) {
+        in.skipBytes(Integer.BYTES);
+        serveNode(ctx, Optional.of(nodes::degradedBrokers));
       } else if (first == NodeConnections.LOGIN
           && ctx.channel().attr(IS_CHECKED).setIfAbsent(false) == null) {
         in.skipBytes(Integer.BYTES);
         watchLogin(ctx.channel());
       } else if (first == REMOTING) {
-        serveNode(ctx, false);
+        serveNode(ctx, Optional.empty());
       } else {
         serveClient.accept(ctx);
         ctx.pipeline().remove(this); // passes on what has arrived already
@@ -134,7 +138,7 @@ final class NodeSwitch extends ByteToMessageDecoder {
     return ((InetSocketAddress) channel.remoteAddress()).getAddress();
   }
 
-  private void serveNode(ChannelHandlerContext ctx, boolean awaitsResponse) {
+  private void serveNode(ChannelHandlerContext ctx, Optional<Supplier<String>> response) {
     ChannelPipeline pipeline = ctx.pipeline();
     ClientConnection identified = pipeline.get(ClientConnection.class);
     KafkaPrincipal user =
@@ -145,11 +149,11 @@ final class NodeSwitch extends ByteToMessageDecoder {
         new NodeConnections.Peer(user, SaslAttempt.session(ctx.channel()), peer(ctx.channel()));
     Optional<String> rejection = nodes.rejection(peer);
     ctx.channel().attr(IS_CHECKED).set(true);
-    if (awaitsResponse) {
+    if (response.isPresent()) {
       byte[] text =
           rejection
               .map(NodeConnections.REJECTED::concat)
-              .orElseGet(nodes::name)
+              .orElseGet(response.get())
               .getBytes(StandardCharsets.UTF_8);
       ctx.writeAndFlush(ctx.alloc().buffer().writeInt(text.length).writeBytes(text));
     }

@@ -30,6 +30,7 @@ import milena.kafka.interbroker.NodeDialer;
 import milena.kafka.server.KafkaServer;
 import milena.kafka.server.NodeConnections;
 import milena.kafka.server.ServerConfig;
+import milena.metadata.ClusterImage;
 import milena.node.settings.NodeConfig;
 import milena.node.settings.Remoting;
 
@@ -47,6 +48,7 @@ public final class NodePort implements NodeConnections, AutoCloseable {
 
   private final NodeConfig config;
   private final NodeSecurity security;
+  private final Supplier<ClusterImage> image;
   private final String listenerName;
   private final RefusedLinks rejected;
   final InboundConnections inbound = new InboundConnections();
@@ -66,8 +68,13 @@ public final class NodePort implements NodeConnections, AutoCloseable {
    * @param atStart what tools are served until the {@link #server} gets other APIs
    * @throws StartFailure when the port is taken, or a further controller listener can't be secured
    */
-  public NodePort(NodeConfig config, NodeSecurity security, Supplier<ApiRegistry> atStart) {
+  public NodePort(
+      NodeConfig config,
+      NodeSecurity security,
+      Supplier<ClusterImage> image,
+      Supplier<ApiRegistry> atStart) {
     this.config = config;
+    this.image = image;
     this.security = security;
     this.listenerName = config.broker().listeners().controller();
     this.rejected = new RefusedLinks(config.problems(), listenerName, security::ownRemedy);
@@ -142,6 +149,11 @@ public final class NodePort implements NodeConnections, AutoCloseable {
   }
 
   @Override
+  public String degradedBrokers() {
+    return DegradationQuery.response(image.get());
+  }
+
+  @Override
   public void accept(Channel channel, Peer peer) {
     watchAcl(channel, peer);
     inbound.watch(channel);
@@ -194,10 +206,10 @@ public final class NodePort implements NodeConnections, AutoCloseable {
         });
   }
 
-  /** Asks who listens at an address; the response is as {@link #name}. */
-  CompletionStage<String> identify(Address address) {
+  /** As {@link NodeDialer#ask}. */
+  CompletionStage<String> ask(Address address, int request) {
     return server.thenCompose(
-        bound -> reported(dialer(bound).identify(address), address, loop(bound)));
+        bound -> reported(dialer(bound).ask(address, request), address, loop(bound)));
   }
 
   private <T> CompletionStage<T> reported(

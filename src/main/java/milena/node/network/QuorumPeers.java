@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import milena.broker.raft.RaftEndpoint;
 import milena.common.config.QuorumConfig;
 import milena.common.config.QuorumConfig.Address;
 import milena.common.config.QuorumConfig.Voter;
+import milena.kafka.server.NodeConnections;
 import milena.node.settings.NodeConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,10 +80,20 @@ public final class QuorumPeers {
     this.names =
         new ControllerNames(
             Stream.concat(others, otherBootstrapServers().stream()).toList(),
-            port.filter(NodePort::isSecure)
-                .<ControllerNames.Lookup>map(secure -> secure::identify)
-                .orElse(NodeGreeting.PLAIN));
+            address -> ask(address, NodeConnections.GREETING));
     names.refresh();
+  }
+
+  /** Sends one request of {@link NodeConnections} over a connection of its own. */
+  CompletionStage<String> ask(Address address, int request) {
+    return port.filter(NodePort::isSecure)
+        .map(secure -> secure.ask(address, request))
+        .orElseGet(() -> NodeGreeting.PLAIN.ask(address, request));
+  }
+
+  /** Where this node connects to the voters. */
+  List<Address> voterAddresses() {
+    return feeds().stream().map(names::addressOf).toList();
   }
 
   /** The names of the controllers in this node's settings. */

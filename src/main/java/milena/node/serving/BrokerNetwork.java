@@ -31,7 +31,6 @@ import milena.kafka.api.wiring.ApiTable;
 import milena.kafka.authentication.InterBrokerSecurity;
 import milena.kafka.authentication.SecureListener;
 import milena.kafka.interbroker.BrokerConnections;
-import milena.kafka.interbroker.DegradationQuery;
 import milena.kafka.interbroker.LinkCheck;
 import milena.kafka.server.KafkaServer;
 import milena.lag.LagMetrics;
@@ -283,10 +282,6 @@ public final class BrokerNetwork {
   public LinkCheck linkCheck(Problems problems) {
     return new LinkCheck(
         connections, config.listeners().interBroker(), problems, served.registration().stalls());
-  }
-
-  public DegradationQuery degradationQuery() {
-    return new DegradationQuery(connections, config.listeners().interBroker());
   }
 
   /** Call it after {@link #open}. */

@@ -9,6 +9,7 @@ import milena.common.StartFailure;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiRegistry;
 import milena.metadata.BrokerImage.Endpoint;
+import milena.metadata.ClusterImage;
 import milena.node.actors.NodeCore;
 import milena.node.network.NodePort;
 import milena.node.network.NodeSecurity;
@@ -41,12 +42,16 @@ public final class NodeNetwork implements AutoCloseable {
     this.config = config;
     this.security = new NodeSecurity(config.broker(), config.voters(), log);
     Supplier<ApiRegistry> atStart = () -> ControllerWiring.atStart(config.broker(), tools);
+    Supplier<ClusterImage> image =
+        () -> log.thenApply(MetadataLog::image).getNow(ClusterImage.EMPTY);
     try {
       security.expiryError().ifPresent(LOG::error);
       security.warnings(config.remoting().host()).forEach(LOG::warn);
       boolean needsPort = config.broker().isController() || security.isSecure();
       this.port =
-          needsPort ? Optional.of(new NodePort(config, security, atStart)) : Optional.empty();
+          needsPort
+              ? Optional.of(new NodePort(config, security, image, atStart))
+              : Optional.empty();
     } catch (RuntimeException e) {
       security.close();
       throw e;

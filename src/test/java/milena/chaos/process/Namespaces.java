@@ -19,6 +19,9 @@ import java.util.List;
 public final class Namespaces implements Place {
   private static final String NOBODY = "02:00:de:ad:00:00";
 
+  /** The routing table of blocked packets. */
+  private static final int FIREWALL = 100;
+
   private final String name;
   private final String net;
   private final int nodes;
@@ -76,6 +79,12 @@ public final class Namespaces implements Place {
       Shell.run("ip -n " + space + " link set eth0 address " + hardware(node) + " up");
       Shell.run("ip -n " + space + " link set lo up");
       Shell.run("ip -n " + space + " addr add " + host(node) + "/24 dev eth0");
+      // Unlike a blackhole route, a gateway that nobody has gives the sender no error.
+      String nowhere = net + "254";
+      Shell.run(
+          "ip -n %s neigh add %s lladdr %s dev eth0 nud permanent"
+              .formatted(space, nowhere, NOBODY));
+      Shell.run("ip -n %s route add default via %s table %d".formatted(space, nowhere, FIREWALL));
       mount(node, diskMegabytes);
     }
     for (int from = 0; from <= nodes; from++) {
@@ -165,6 +174,13 @@ public final class Namespaces implements Place {
   @Override
   public void heal(int from, int to) {
     neighbour(from, to, hardware(to));
+  }
+
+  /** Drops what one node sends to a port of another, as a firewall would. Responses still pass. */
+  public void block(int from, int to, int port) {
+    Shell.run(
+        "ip -n %s rule add to %s ipproto tcp dport %d lookup %d"
+            .formatted(space(from), host(to), port, FIREWALL));
   }
 
   private void neighbour(int from, int to, String hardware) {

@@ -95,6 +95,14 @@ public final class ProcessCluster implements AutoCloseable {
     return place.disk(id).resolve("data");
   }
 
+  public int brokerPort(int id) {
+    return ports.get(id)[0];
+  }
+
+  public int controllerPort(int id) {
+    return ports.get(id)[1];
+  }
+
   public List<Integer> ids() {
     return List.copyOf(ports.keySet());
   }

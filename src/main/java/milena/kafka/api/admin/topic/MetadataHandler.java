@@ -15,7 +15,6 @@ import milena.kafka.api.UnknownTopics;
 import milena.metadata.BrokerImage;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
-import milena.metadata.Degradation;
 import milena.metadata.EffectiveSettings;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
@@ -134,11 +133,6 @@ record MetadataHandler(
       StorageOwner owner = StoredImage.owner(view.image());
       if (owner.number() > 0) {
         TaggedField.RESTORE_TIME.putLongs(response, owner.sinceMs());
-      }
-    }
-    for (long broker : TaggedField.IS_DEGRADED.getLongs(request)) {
-      if (Degradation.of(view.image(), (int) broker, null).isInForce()) {
-        return TaggedField.IS_DEGRADED.put(response);
       }
     }
     return response;
