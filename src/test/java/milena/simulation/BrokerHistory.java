@@ -45,7 +45,9 @@ final class BrokerHistory {
     SettingsLease lease = new SettingsLease();
     broker.process().host.settings().confirmBy(lease);
     broker.repeat(150, () -> renew(lease));
-    broker.repeat(world.random().nextInt(3) == 0 ? 20_000 : 800, this::allocateProducerIds);
+    // With the shortest interval, a request often overtakes the heartbeat that reveals a rollback.
+    broker.repeat(
+        List.of(50, 800, 20_000).get(world.random().nextInt(3)), this::allocateProducerIds);
   }
 
   /** Makes a request depend on the node's announcement. */

@@ -3,9 +3,7 @@ package milena.simulation;
 import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
@@ -113,13 +111,9 @@ public class ReplicationSimulationTest extends JUnitSuite {
   @Test
   @Category(Slow.class)
   public void everySeededBugIsFound() {
-    Set<Bug> bugs = EnumSet.complementOf(EnumSet.of(Bug.NONE));
-    assertEquals(
-        "missed",
-        List.of(),
-        SeededBugs.missed(
-            bugs,
-            seeds.seed(),
-            (seed, bug) -> new ReplicationWorld(seed, bug.scenario, bug, TierBug.NONE).run()));
+    SeededBugs.requireFound(
+        Bug.NONE,
+        bug -> bug.scenario.seeds(seeds.seed(), WORLDS),
+        (seed, bug) -> new ReplicationWorld(seed, bug, TierBug.NONE).run());
   }
 }

@@ -111,11 +111,11 @@ final class ReplicationWorld {
   private int batches;
 
   ReplicationWorld(long seed) {
-    this(seed, Scenario.of(seed), Bug.NONE, TierBug.NONE);
+    this(seed, Bug.NONE, TierBug.NONE);
   }
 
-  ReplicationWorld(long seed, Scenario scenario, Bug bug, TierBug tierBug) {
-    this.scenario = scenario;
+  ReplicationWorld(long seed, Bug bug, TierBug tierBug) {
+    this.scenario = Scenario.of(seed);
     this.bug = bug;
     this.isScripted = false;
     this.patience = Patience.SHORT;
@@ -135,7 +135,7 @@ final class ReplicationWorld {
     this.fetchBytes = restless || random.nextBoolean() ? 5_000 : 1_000;
     this.slowResponses = random.nextBoolean() ? 2 : 20;
     this.network = new Network(happenings, restless ? 2 : 1);
-    this.favourite = bug == Bug.NO_BROKER_EPOCH_CHECK ? MACHINE_CRASH : random.nextInt(FAULTS);
+    this.favourite = random.nextInt(FAULTS);
     int partitions = tiering == null && random.nextInt(3) == 0 ? 2 : 1;
     for (int partition = 0; partition < partitions; partition++) {
       invariants.add(new Invariants(this, partition));
@@ -189,10 +189,20 @@ final class ReplicationWorld {
   /** Creates a world for a script: one partition on all brokers, and no clients or faults. */
   ReplicationWorld(
       long seed, int brokerCount, Map<String, String> topicSettings, Patience patience) {
+    this(seed, brokerCount, topicSettings, patience, Bug.NONE, TierBug.NONE);
+  }
+
+  ReplicationWorld(
+      long seed,
+      int brokerCount,
+      Map<String, String> topicSettings,
+      Patience patience,
+      Bug bug,
+      TierBug tierBug) {
     this.patience = patience;
     boolean isTiered = topicSettings.containsKey("remote.storage.enable");
     this.scenario = isTiered ? Scenario.TIERED : Scenario.FAULTS;
-    this.bug = Bug.NONE;
+    this.bug = bug;
     this.isScripted = true;
     this.faulty = false;
     this.scriptedSettings.putAll(topicSettings);
@@ -207,7 +217,7 @@ final class ReplicationWorld {
     this.favourite = 0;
     this.rollbacks = null;
     this.happenings = new Happenings(new Random(seed));
-    this.tiering = isTiered ? new SimulatedTiering(this) : null;
+    this.tiering = isTiered ? new SimulatedTiering(this, tierBug) : null;
     this.network = new Network(happenings, 1);
     network.becomeReliable();
     invariants.add(new Invariants(this, 0));

@@ -1,5 +1,8 @@
 package milena.simulation;
 
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
 /** The kinds of simulated worlds. Each has crashes and network faults, too. */
 enum Scenario {
   /**
@@ -22,5 +25,9 @@ enum Scenario {
   /** Returns the seed of this scenario's n-th world, counted from about the given seed. */
   long seed(long first, int n) {
     return first - of(first).ordinal() + ordinal() + (long) n * values().length;
+  }
+
+  LongStream seeds(long first, int worlds) {
+    return IntStream.range(0, worlds).mapToLong(n -> seed(first, n));
   }
 }

@@ -55,6 +55,8 @@ final class ScriptedCluster extends ExternalResource {
   record Snapshot(int broker, MemoryDirectory files, boolean isBlockLevel, long brokerEpoch) {}
 
   private final SeedRule seeds;
+  private final Bug bug;
+  private final TierBug tierBug;
   private ReplicationWorld world;
   private ProductLog log;
 
@@ -62,12 +64,20 @@ final class ScriptedCluster extends ExternalResource {
    * @param seeds decides the delays of messages and timers, on which no script may depend
    */
   ScriptedCluster(SeedRule seeds) {
+    this(seeds, Bug.NONE, TierBug.NONE);
+  }
+
+  ScriptedCluster(SeedRule seeds, Bug bug, TierBug tierBug) {
     this.seeds = seeds;
+    this.bug = bug;
+    this.tierBug = tierBug;
   }
 
   /** Starts the brokers and creates the topic. Only {@code remote.storage.enable} adds a store. */
   void create(int brokers, Map<String, String> topicSettings) {
-    world = new ReplicationWorld(seeds.seed(), brokers, topicSettings, Patience.OF_SCRIPTS);
+    world =
+        new ReplicationWorld(
+            seeds.seed(), brokers, topicSettings, Patience.OF_SCRIPTS, bug, tierBug);
     log = new ProductLog(world);
     await("the topic", () -> world.replicas(0).stream().allMatch(each -> each.view() != null));
     awaitLeader(1);
@@ -251,6 +261,11 @@ final class ScriptedCluster extends ExternalResource {
 
   void cutFromControllers(int... brokers) {
     IntStream.of(brokers).mapToObj(world::broker).forEach(world::cutFromControllers);
+  }
+
+  /** The leader's requests to change the ISR take this much longer to reach the controller. */
+  void delayIsrChanges(int leader, int ms) {
+    world.broker(leader).isrChangeDelayMs = ms;
   }
 
   void healNetwork() {

@@ -45,6 +45,9 @@ final class SimulatedBroker {
   /** Null in a world whose metadata is never lost. */
   private final BrokerHistory history;
 
+  /** A script's extra time for each request to change the ISR. */
+  int isrChangeDelayMs;
+
   /** Null while the broker is down. */
   private BrokerProcess process;
 
@@ -454,12 +457,12 @@ final class SimulatedBroker {
     Outcome unknown = Outcome.of(othersLead ? Errors.NOT_CONTROLLER : Errors.REQUEST_TIMED_OUT);
     world.happenings.in(othersLead ? 30 : 500, alive(() -> once.accept(unknown)));
     int requested = controller;
-    world.network.sendSlowly(
-        id,
-        Network.controller(requested),
+    Runnable arrives =
         () ->
             waitForController(
-                requested, WAITS, there -> there.alterInSync(id, epoch, change, once)));
+                requested, WAITS, there -> there.alterInSync(id, epoch, change, once));
+    world.network.sendSlowly(
+        id, Network.controller(requested), () -> world.happenings.in(isrChangeDelayMs, arrives));
   }
 
   /** The gateway on a voter holds what comes to it while the controller there has yet to start. */

@@ -222,7 +222,7 @@ final class SimulatedQuorum {
       world.rollbacks.onCommitted(before, events, committed);
     }
     for (RiskyElection election : risky) {
-      if (world.bug == Bug.NONE && !election.ofLastKnownLeader()) {
+      if (!election.ofLastKnownLeader()) {
         if (!world.electsUncleanly()
             && !world.hasRequestedUncleanElection(
                 election.id().partition(), election.before().leaderEpoch())) {

@@ -60,17 +60,17 @@ final class SimulatedTiering {
   private Mode mode = Mode.ON;
   private boolean keepsAll;
 
+  /** A scripted world gets reliable remote storage and unlimited retention. */
   SimulatedTiering(ReplicationWorld world, TierBug bug) {
     this.world = world;
     this.random = world.random();
     this.bug = bug;
-    boolean wipes =
-        bug == TierBug.START_EMPTY_AFTER_A_WIPE || bug == TierBug.NONE && random.nextInt(8) == 0;
-    boolean damages = bug.needsDamage() || bug == TierBug.NONE && !wipes && random.nextInt(3) == 0;
-    this.unclean = !wipes && random.nextInt(3) == 0 || bug.needsUncleanElections();
-    this.switches = !wipes && random.nextInt(3) == 0 || bug == TierBug.MISS_A_SWITCH;
-    this.mistakes = !wipes && !damages && random.nextInt(5) == 0;
-    this.lateMs = wipes || bug == TierBug.MISS_A_SWITCH || random.nextInt(3) == 0 ? 0 : 100;
+    boolean wipes = happens(8);
+    boolean damages = !wipes && happens(3);
+    this.unclean = !wipes && happens(3);
+    this.switches = !wipes && happens(3);
+    this.mistakes = !wipes && !damages && happens(5);
+    this.lateMs = world.isScripted || wipes || happens(3) ? 0 : 100;
 
     this.limited =
         new Retention(true, limit(1_000, 8_000), limit(500 * CLOCK_SPEED, 4000 * CLOCK_SPEED));
@@ -79,28 +79,17 @@ final class SimulatedTiering {
     this.wrongStore = new SimulatedStore(world.happenings);
     this.invariants = new TierInvariants(world, this);
     this.operator = new TierOperator(world, this, wipes, damages);
-    world.happenings.every(600, this::fault);
+    if (!world.isScripted) {
+      world.happenings.every(600, this::fault);
+    }
   }
 
-  /** Adds reliable remote storage and unlimited retention to a scripted world. */
-  SimulatedTiering(ReplicationWorld world) {
-    this.world = world;
-    this.random = world.random();
-    this.bug = TierBug.NONE;
-    this.unclean = false;
-    this.switches = false;
-    this.mistakes = false;
-    this.lateMs = 0;
-    this.limited = new Retention(true, -1, -1);
-    this.local = limited;
-    this.store = new SimulatedStore(world.happenings);
-    this.wrongStore = new SimulatedStore(world.happenings);
-    this.invariants = new TierInvariants(world, this);
-    this.operator = new TierOperator(world, this, false, false);
+  private boolean happens(int oneIn) {
+    return !world.isScripted && random.nextInt(oneIn) == 0;
   }
 
   private long limit(int least, int most) {
-    return random.nextInt(3) == 0 ? -1 : least + random.nextInt(most - least);
+    return world.isScripted || happens(3) ? -1 : least + random.nextInt(most - least);
   }
 
   long wallMs() {
@@ -188,7 +177,7 @@ final class SimulatedTiering {
   private void switchTo(Mode wanted) {
     mode = wanted;
 
-    if (mode == Mode.OFF && (random.nextInt(3) == 0 || bug == TierBug.MISS_A_SWITCH)) {
+    if (mode == Mode.OFF && random.nextInt(3) == 0) {
       missTheSwitch(
           world.broker(
               Collections.max(

@@ -23,13 +23,5 @@ enum TierBug {
   /** A follower applies local retention to records that the store has lost. */
   DELETE_THE_GAPS_LAST_COPY,
   /** After all replicas were wiped, the log starts at offset 0 again. */
-  START_EMPTY_AFTER_A_WIPE;
-
-  boolean needsDamage() {
-    return this == TRUST_A_SHORT_OBJECT || this == DELETE_THE_GAPS_LAST_COPY;
-  }
-
-  boolean needsUncleanElections() {
-    return this == NOTE_FOR_ALL_HISTORIES || this == MISS_A_SWITCH;
-  }
+  START_EMPTY_AFTER_A_WIPE
 }

@@ -318,8 +318,7 @@ final class TierInvariants {
                 && store.list().segments().stream()
                     .allMatch(each -> each.nextOffset() > startBefore)
             : store.list().segments().isEmpty() && store.list().notes().isEmpty();
-    // That bug also leaves notes behind, but a world must find the records that it deletes.
-    if (!isTidy && tiering.bug != TierBug.NOTE_FOR_ALL_HISTORIES) {
+    if (!isTidy) {
       throw new Violation(
           "StoreConverges",
           "%s ends at %d with gaps %s in %s"

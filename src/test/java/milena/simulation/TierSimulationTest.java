@@ -1,11 +1,7 @@
 package milena.simulation;
 
-import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
 import org.junit.Rule;
@@ -20,9 +16,6 @@ import org.scalatestplus.junit.JUnitSuite;
 public class TierSimulationTest extends JUnitSuite {
   private static final int WORLDS = 200;
   private static final int FAST_WORLDS = 15;
-
-  /** The search starts with a world that shows the rare {@link TierBug#NOTE_FOR_ALL_HISTORIES}. */
-  private static final long FIRST_BUG_SEED = 199;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
@@ -56,13 +49,9 @@ public class TierSimulationTest extends JUnitSuite {
   @Test
   @Category(Slow.class)
   public void everySeededBugIsFound() {
-    Set<TierBug> bugs = EnumSet.complementOf(EnumSet.of(TierBug.NONE));
-    assertEquals(
-        "missed",
-        List.of(),
-        SeededBugs.missed(
-            bugs,
-            FIRST_BUG_SEED,
-            (seed, bug) -> new ReplicationWorld(seed, Scenario.TIERED, Bug.NONE, bug).run()));
+    SeededBugs.requireFound(
+        TierBug.NONE,
+        bug -> Scenario.TIERED.seeds(seeds.seed(), WORLDS),
+        (seed, bug) -> new ReplicationWorld(seed, Bug.NONE, bug).run());
   }
 }

@@ -5,8 +5,7 @@ import static org.junit.Assert.assertTrue;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import java.util.EnumSet;
-import java.util.List;
+import java.util.stream.LongStream;
 import milena.simulation.SeededBugs;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
@@ -59,12 +58,9 @@ public class RuntimeSimulationTest extends JUnitSuite {
 
   @Test
   public void everySeededBugIsFound() {
-    assertEquals(
-        "missed",
-        List.of(),
-        SeededBugs.missed(
-            EnumSet.complementOf(EnumSet.of(RuntimeBug.NONE)),
-            seeds.seed(),
-            (seed, bug) -> new RuntimeWorld(seed, bug).run()));
+    SeededBugs.requireFound(
+        RuntimeBug.NONE,
+        bug -> LongStream.range(seeds.seed(), seeds.seed() + WORLDS),
+        (seed, bug) -> new RuntimeWorld(seed, bug).run());
   }
 }

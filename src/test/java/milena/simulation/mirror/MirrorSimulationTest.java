@@ -1,11 +1,8 @@
 package milena.simulation.mirror;
 
-import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
+import java.util.stream.LongStream;
 import milena.simulation.SeededBugs;
 import milena.simulation.Violation;
 import milena.testing.SeedRule;
@@ -37,15 +34,17 @@ public class MirrorSimulationTest extends JUnitSuite {
 
   @Test
   public void everySeededBugIsFound() {
-    Set<MirrorBug> bugs = EnumSet.complementOf(EnumSet.of(MirrorBug.NONE));
-    assertEquals(List.of(), SeededBugs.missed(bugs, 0, MirrorSimulationTest::run));
+    SeededBugs.requireFound(
+        MirrorBug.NONE,
+        bug -> LongStream.range(seeds.seed(), seeds.seed() + WORLDS),
+        MirrorSimulationTest::run);
   }
 
   private static void run(long seed, MirrorBug bug) {
     try {
       new MirrorWorld(seed, bug).run();
     } catch (Violation found) {
-      if (found.getMessage().startsWith(bug.invariant)) {
+      if (bug == MirrorBug.NONE || found.invariant.equals(bug.invariant)) {
         throw found;
       }
     }

@@ -1,11 +1,8 @@
 package milena.simulation.transaction;
 
-import static org.junit.Assert.assertEquals;
 import static org.junit.Assert.assertTrue;
 
-import java.util.EnumSet;
-import java.util.List;
-import java.util.Set;
+import java.util.stream.LongStream;
 import milena.simulation.SeededBugs;
 import milena.testing.SeedRule;
 import milena.testing.Slow;
@@ -47,11 +44,9 @@ public class TransactionSimulationTest extends JUnitSuite {
   @Test
   @Category(Slow.class)
   public void everySeededBugIsFound() {
-    Set<Bug> bugs = EnumSet.complementOf(EnumSet.of(Bug.NONE));
-    assertEquals(
-        "missed",
-        List.of(),
-        SeededBugs.missed(
-            bugs, seeds.seed(), (seed, bug) -> new TransactionWorld(seed, bug).run()));
+    SeededBugs.requireFound(
+        Bug.NONE,
+        bug -> LongStream.range(seeds.seed(), seeds.seed() + WORLDS),
+        (seed, bug) -> new TransactionWorld(seed, bug).run());
   }
 }
