@@ -25,8 +25,7 @@ import milena.log.segment.Segment;
  * size.
  *
  * <p>A replica's list also confirms its log start offset, which is checkpointed outside the
- * partition's directory. That entry looks like a segment at offset -1, so that release 0.4, which
- * would not update it, removes it.
+ * partition's directory. That entry looks like a segment at offset -1.
  *
  * <p>The log's writer shortens the list before it deletes or replaces a segment. A flush extends it
  * on another thread, so that no append waits for it. That needs no fsync: a list that is missing,

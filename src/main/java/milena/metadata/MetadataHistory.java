@@ -10,7 +10,7 @@ import java.util.Map;
  * Identifies the events that an image consists of. Their number doesn't: a metadata log that was
  * restored from an older copy gives the same numbers, and the same Raft terms, to other events. So
  * each controller records a random id with its first commit, much as a partition's log records its
- * leader epochs. Controllers of earlier releases record none, which only extends the last term.
+ * leader epochs. Controllers of earlier releases recorded none, which only extends the last term.
  *
  * @param clusterId empty before the first event
  * @param sequence the number of the last event

@@ -23,7 +23,7 @@ public record MirrorPolicy(
   private static final String PROMOTED = "promoted.";
   private static final String SKIPPED = "skipped.";
 
-  /** Earlier releases read this value of {@code acls} as false. */
+  /** Release 0.7 reads this value of {@code acls} as false. */
   private static final String IGNORED = "ignored";
 
   static final EntryCodec<Optional<MirrorPolicy>> CODEC =

@@ -11,7 +11,7 @@ import milena.common.config.QuorumConfig.Address;
 /**
  * Converts between network addresses and those of actor systems. Akka parses the latter as URIs,
  * whose hosts are stricter than Kafka's: no underscore, and no last label that starts with a digit.
- * Such a host is encoded. All others stay as they are, which is what earlier releases expect.
+ * Such a host is encoded. All others stay as they are, which is what the last release expects.
  */
 public final class ActorAddresses {
   /** The name of the actor system of every node. */

@@ -6,8 +6,8 @@ import org.apache.kafka.common.Uuid;
  * Encodes the leader epoch of the record before a checkpointed high watermark. An older copy of a
  * partition directory may have other, uncommitted records below that offset.
  *
- * <p>The two checkpoints are separate files, and earlier releases write only the high watermark. So
- * the upper half of the number shows which topic and high watermark the epoch belongs to.
+ * <p>The two checkpoints are separate files, and a crash may leave only one of them updated. So the
+ * upper half of the number shows which topic and high watermark the epoch belongs to.
  */
 public final class CommittedEpoch {
   private CommittedEpoch() {}

@@ -27,7 +27,7 @@ import org.apache.kafka.common.Uuid;
  * compared it with the other replicas.
  */
 public final class DeletedReplicas {
-  /** Kafka and earlier releases erase a directory with this suffix when they start. */
+  /** Kafka erases a directory with this suffix when it starts. */
   static final String SUFFIX = "_kept-delete";
 
   private static final Pattern NAME = Pattern.compile("(.+)-(\\d{1,9})\\.\\w+" + SUFFIX);

@@ -43,10 +43,7 @@ public final class LogFiles {
   /** Says that a tiered log may end before its remote data. */
   public static final String TIER_UNCHECKED = "tier-unchecked";
 
-  /**
-   * Lists the sealed segments that must exist. Earlier releases don't maintain it, and the suffix
-   * makes them delete it.
-   */
+  /** Lists the sealed segments that must exist. Despite its suffix, the file is not temporary. */
   public static final String SEGMENT_LIST = "segment-list.new";
 
   private static final int DIGITS = 20;

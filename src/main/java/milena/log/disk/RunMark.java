@@ -14,8 +14,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Records which incarnations of a broker last used a log directory, so that the controller can
  * detect a restored snapshot however the broker stopped. The file has a line with the broker epoch,
- * then a line for each incarnation. A promise follows after an empty line. Earlier releases take
- * its ids for incarnations, and drop it when they start.
+ * then a line for each incarnation. A promise follows after an empty line.
  *
  * @param brokerEpoch the last one that was registered; -1 if it is unknown
  * @param incarnations those that have started since, and may have been registered too

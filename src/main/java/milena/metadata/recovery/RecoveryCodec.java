@@ -24,7 +24,7 @@ import milena.metadata.recovery.ReplicaReport.Claim;
 
 /**
  * Converts between a {@link PartitionRecovery} and its {@link RecoveryEntries}. Entries that the
- * partition's state has no use for are ignored: earlier releases leave some, and a partition's
+ * partition's state has no use for are ignored: earlier releases left some, and a partition's
  * change may be committed after its entries.
  */
 public final class RecoveryCodec {
