@@ -11,6 +11,14 @@ record Budget(int writes, int deletions, int stops, int losses, int requests) {
     this(writes, deletions, stops, losses, 0);
   }
 
+  boolean covers(Budget other) {
+    return writes >= other.writes
+        && deletions >= other.deletions
+        && stops >= other.stops
+        && losses >= other.losses
+        && requests >= other.requests;
+  }
+
   /** The rest after the step; null if it is too much. */
   Budget after(Step.Kind step) {
     return switch (step) {

@@ -62,7 +62,9 @@ record ModelCluster(
         addReturns(broker, steps);
       }
     }
-    addRequests(steps);
+    if (budget.requests() > 0) {
+      addRequests(steps);
+    }
     steps.removeIf(step -> budget.after(step.kind()) == null);
     return steps;
   }

@@ -80,7 +80,10 @@ final class ModelController {
 
   static ModelController first(int minInSync) {
     ClusterImage image = Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1, 2, 3));
-    return new ModelController(image, new ElectionRules(minInSync, false), new HashMap<>());
+    ModelController first =
+        new ModelController(image, new ElectionRules(minInSync, false), new HashMap<>());
+    first.all.put(first.essence(), first);
+    return first;
   }
 
   PartitionImage partition() {
@@ -223,28 +226,34 @@ final class ModelController {
 
   /** The report arrives so many session timeouts after the wait for log ends could begin. */
   ModelController report(int broker, ReplicaReport report, int sessionsLate) {
-    return after(
-        List.of(report, broker, sessionsLate),
-        () -> {
-          long[] nowMs = {0};
-          LogEndWaits waits = new LogEndWaits(1, () -> nowMs[0]);
-          waits.onImage(image);
-          List<LogReport> sent = List.of(LogReport.of(ID, partition().leaderEpoch(), report));
-          RecoveryDecisions decisions = new RecoveryDecisions(rules);
-          Proposal<?> early = decisions.report(image, broker, broker(broker).epoch(), sent, waits);
-          nowMs[0] = sessionsLate;
-          return Images.after(image, early).partition(ID).awaitsLogEnds()
-              ? decisions.report(image, broker, broker(broker).epoch(), sent, waits)
-              : early;
-        });
+    ModelController onTime = after(List.of(report, broker), () -> decide(broker, report, 0));
+    return sessionsLate > 0 && onTime.partition().awaitsLogEnds()
+        ? after(List.of(report, broker, sessionsLate), () -> decide(broker, report, sessionsLate))
+        : onTime;
+  }
+
+  private Proposal<?> decide(int broker, ReplicaReport report, int sessionsLate) {
+    long[] nowMs = {0};
+    LogEndWaits waits = new LogEndWaits(1, () -> nowMs[0]);
+    waits.onImage(image);
+    List<LogReport> sent = List.of(LogReport.of(ID, partition().leaderEpoch(), report));
+    Supplier<Proposal<?>> decision =
+        () ->
+            new RecoveryDecisions(rules).report(image, broker, broker(broker).epoch(), sent, waits);
+    Proposal<?> early = decision.get(); // starts the wait
+    nowMs[0] = sessionsLate;
+    return sessionsLate == 0 ? early : decision.get();
   }
 
   private ModelController after(List<Object> command, Supplier<Proposal<?>> decision) {
     return successors.computeIfAbsent(
         command,
         any -> {
-          ModelController next =
-              new ModelController(Images.after(image, decision.get()), rules, all);
+          Proposal<?> decided = decision.get();
+          if (decided.events().isEmpty()) {
+            return this;
+          }
+          ModelController next = new ModelController(Images.after(image, decided), rules, all);
           return all.computeIfAbsent(next.essence(), same -> next);
         });
   }

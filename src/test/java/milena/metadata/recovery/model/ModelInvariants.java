@@ -86,16 +86,19 @@ final class ModelInvariants {
         broker);
   }
 
-  static void check(ModelCluster cluster) {
+  static void checkElections(ModelCluster cluster) {
     require(
         cluster.partition().leaderEpoch() <= LEADER_EPOCH_MAX, "ServesAgain: elections never end");
-    for (ModelReplica replica : cluster.replicas()) {
+  }
+
+  static void checkLogs(List<ModelReplica> replicas, Ledger ledger) {
+    for (ModelReplica replica : replicas) {
       require(
-          cluster.ledger().acknowledged().containsAll(replica.visible()),
+          ledger.acknowledged().containsAll(replica.visible()),
           "LogMatching: %s shows an uncommitted record",
           replica);
       ModelLog log = replica.log();
-      for (ModelReplica other : cluster.replicas()) {
+      for (ModelReplica other : replicas) {
         require(
             log.entries(log.commonEnd(other.log()), log.end()).stream()
                 .noneMatch(other.log()::spans),

@@ -64,13 +64,6 @@ public class RecoveryModelTest extends JUnitSuite {
 
   @Test
   @Category(Slow.class)
-  public void oneWriteAndOneLoss() {
-    new Exploration(1, new Budget(1, 0, 3, 1));
-    new Exploration(2, new Budget(1, 0, 3, 1));
-  }
-
-  @Test
-  @Category(Slow.class)
   public void oneRequestAfterTheReplicasHaveStoppedWithDifferentLogs() {
     Exploration all =
         new Exploration(
@@ -98,7 +91,7 @@ public class RecoveryModelTest extends JUnitSuite {
   }
 
   @Test
-  @Category(Extended.Recovery.class)
+  @Category(Slow.class)
   public void oneWriteAndTwoLosses() {
     new Exploration(1, new Budget(1, 0, 3, 2));
     new Exploration(2, new Budget(1, 0, 3, 2));
