@@ -66,7 +66,10 @@ import org.junit.rules.TemporaryFolder;
 import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
 
-/** Brokers return with less than they had. Node 1 is the controller. */
+/**
+ * Brokers return with less than they had. Node 1 is the controller. The model check and the
+ * simulation cover the orders of faults; these tests add real files, clients and health reports.
+ */
 @RunWith(SideBySide.class)
 @Category(Slow.class)
 public class ReturningReplicasIT extends JUnitSuite {
@@ -79,26 +82,6 @@ public class ReturningReplicasIT extends JUnitSuite {
   @After
   public void stopCluster() {
     cluster.close();
-  }
-
-  @Test
-  public void aRestoredSnapshotOfAStoppedBrokerDoesNotLead() throws Exception {
-    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
-    write(1, 5);
-    cluster.stopNode(3);
-    Path snapshot = snapshot(data(3));
-    cluster.startNode(3);
-    awaitInSync(2, 3);
-    write(6, 10);
-    cluster.stopNode(3);
-    cluster.stopNode(2);
-    restore(snapshot, data(3));
-
-    cluster.startNode(3);
-    assertFalse(await(now -> true).hasLeader());
-    cluster.startNode(2);
-
-    assertNothingLost(10, 2, 3);
   }
 
   @Test
@@ -366,25 +349,6 @@ public class ReturningReplicasIT extends JUnitSuite {
     }
   }
 
-  /** Nothing on the restored disk shows the loss, and the other high watermark may lag. */
-  @Test
-  public void theFollowerTakesOverFromASnapshotOfTheSameRun() throws Exception {
-    start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
-    write(1, 5);
-    Path snapshot = snapshot(data(3));
-    write(6, 10);
-    kill(3);
-    kill(2);
-    restoreBlocks(snapshot, data(3));
-    Files.deleteIfExists(data(2).resolve("replication-offset-checkpoint"));
-
-    cluster.startNode(3);
-    await(now -> now.leader() == 3);
-    cluster.startNode(2);
-
-    assertNothingLost(10, 2, 3);
-  }
-
   @Test
   public void theLastLeaderWaitsForTheOthersWhenItsPartitionIsShortOrGone() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
@@ -409,51 +373,16 @@ public class ReturningReplicasIT extends JUnitSuite {
   }
 
   @Test
-  public void aDeletedSegmentIsFetchedAgainAndAStaleReplicaDoesNotReplaceTheLaterOnes()
-      throws Exception {
-    MilenaCluster.Builder builder = MilenaCluster.builder().controllers(1).brokers(2);
-    start(builder.config("log.roll.ms", "1"), 1, 2, 3);
-    for (int i = 1; i <= 5; i++) {
-      write(i, i); // a segment each
-    }
-    String second = "t-0/00000000000000000001.log";
-    cluster.stopNode(3);
-    cluster.stopNode(2);
-    Files.delete(data(2).resolve(second));
-    cluster.startNode(2);
-    cluster.startNode(3);
-    assertNothingLost(5, 2, 3);
-
-    cluster.stopNode(3);
-    write(6, 8);
-    cluster.stopNode(2);
-    Files.delete(data(2).resolve(second));
-    cluster.startNode(2);
-    cluster.startNode(3);
-    awaitInSync(2, 3);
-    assertEquals(numbers(1, 8), values(data(3).resolve("t-0")));
-  }
-
-  @Test
-  public void aKilledLeaderWithoutItsFirstSegmentFetchesItAgain() throws Exception {
-    loseSegmentAfterKill("delete", SEGMENT);
-  }
-
-  @Test
   public void aKilledLeaderWithoutACompactedSegmentFetchesItAgain() throws Exception {
-    loseSegmentAfterKill("compact", "t-0/00000000000000000002.log");
-  }
-
-  private void loseSegmentAfterKill(String policy, String segment) throws Exception {
     MilenaCluster.Builder builder = MilenaCluster.builder().controllers(1).brokers(2);
-    builder.config("log.cleanup.policy", policy).config("log.cleaner.backoff.ms", "600000");
+    builder.config("log.cleanup.policy", "compact").config("log.cleaner.backoff.ms", "600000");
     start(builder.config("log.roll.ms", "1"), 1, 2, 3);
     for (int i = 1; i <= 5; i++) {
       write(i, i); // a segment each
     }
     cluster.stopNode(3);
     kill(2);
-    Files.delete(data(2).resolve(segment));
+    Files.delete(data(2).resolve("t-0/00000000000000000002.log"));
     cluster.startNode(2);
     cluster.startNode(3);
     assertNothingLost(5, 2, 3);
@@ -518,19 +447,6 @@ public class ReturningReplicasIT extends JUnitSuite {
     cluster.startNode(2);
     awaitProblem(2, Problem.Kind.DATA_AT_RISK, "may be the only copy");
     assertEquals(numbers(11, 12), setAside(2));
-  }
-
-  @Test
-  public void aPowerLossDoesNotWaitForAReplicaThatHadLeftTheIsr() throws Exception {
-    start(MilenaCluster.builder().controllers(1).brokers(3), 2, 2, 3, 4);
-    cluster.stopNode(4);
-    write(1, 10);
-    losePower(3, 10, 10);
-    losePower(2, 8, 10);
-
-    cluster.startNode(2);
-    cluster.startNode(3);
-    assertNothingLost(10, 2, 3);
   }
 
   @Test

@@ -10,46 +10,28 @@ import java.util.List;
 import java.util.Map;
 import milena.common.config.DeliveryDelay;
 import milena.testing.SeedRule;
-import milena.testing.Slow;
 import org.junit.Rule;
 import org.junit.Test;
-import org.junit.experimental.categories.Category;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Delayed topics under faults: no record is early, each is delivered once due, none is dropped. */
 public class DelaySimulationTest extends JUnitSuite {
-  private static final int WORLDS = 100;
-  private static final int FAST_WORLDS = 5;
+  private static final int WORLDS = 5;
   private static final String DELAY = DeliveryDelay.SETTING;
   private static final String A_DAY = "86400000";
 
   @Rule public final SeedRule seeds = new SeedRule();
   @Rule public final ScriptedCluster cluster = new ScriptedCluster(seeds);
 
+  /** The tests of each {@link Scenario} run further worlds with a delay. */
   @Test
   public void recordsAreNeverEarlyAndAreDeliveredOnceDue() {
-    run(0, FAST_WORLDS);
-  }
-
-  @Test
-  @Category(Slow.class)
-  public void theInvariantsHoldInMoreWorlds() {
-    run(FAST_WORLDS, WORLDS);
-  }
-
-  private void run(int from, int to) {
     long waiting = 0;
-    for (long seed = seeds.seed() + from; seed < seeds.seed() + to; seed++) {
-      try {
-        // The shortest retention of a tiered world is 500 ms.
-        long delayMs = 1 + Math.floorMod(seed * 151, 490);
-        waiting +=
-            new ReplicationWorld(seed).withDelay(delayMs).run().delays.stepsWithWaitingRecords();
-      } catch (RuntimeException | Error e) {
-        throw new AssertionError("The world with the seed " + seed + " went wrong", e);
-      }
+    for (int i = 0; i < WORLDS; i++) {
+      long seed = ((int) seeds.seed() + i) * (long) ReplicationWorld.DELAYED_ONE_IN;
+      waiting += ReplicationSimulationTest.run(seed).delays.stepsWithWaitingRecords();
     }
-    assertTrue("records have waited in " + waiting + " steps", waiting > (to - from) * 20L);
+    assertTrue("records have waited in " + waiting + " steps", waiting > WORLDS * 20L);
   }
 
   @Test

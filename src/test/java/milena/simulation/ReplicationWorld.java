@@ -39,8 +39,11 @@ final class ReplicationWorld {
 
   static final ConfigResource CONFIG = new ConfigResource(ConfigResource.Type.TOPIC, "t");
   static final boolean TRACING = Boolean.getBoolean("simulation.trace");
+
+  /** The topic has a delay if the seed is a multiple of this, which happens in every scenario. */
+  static final int DELAYED_ONE_IN = 9;
+
   private static final int FAULTS = 14;
-  private static final int MACHINE_CRASH = 2;
   private static final long FAULTS_UNTIL_MS = 6_000;
   private static final long TOGETHER_BY_MS = 20_000;
   private static final long SETTLED_MS = 600;
@@ -87,7 +90,7 @@ final class ReplicationWorld {
    */
   private final Map<Integer, Set<Integer>> uncleanRequests = new HashMap<>();
 
-  /** Null unless the world was given a delay. */
+  /** Null unless the topic has a delay. */
   DelayInvariants delays;
 
   private final List<Invariants> invariants = new ArrayList<>();
@@ -184,6 +187,12 @@ final class ReplicationWorld {
     if (scenario == Scenario.POWER_LOSS) {
       powerLosses.schedule();
     }
+    if (seed % DELAYED_ONE_IN == 0) {
+      // The shortest retention of a tiered world is 500 ms.
+      long delayMs = (1 + Math.floorMod(seed * 151, 490)) * (long) clockSpeed();
+      delays = new DelayInvariants(this, delayMs);
+      scriptedSettings.put(DeliveryDelay.SETTING, "" + delayMs);
+    }
   }
 
   /** Creates a world for a script: one partition on all brokers, and no clients or faults. */
@@ -228,13 +237,6 @@ final class ReplicationWorld {
     replicas.add(brokers.stream().map(broker -> broker.replica(0)).toList());
     brokers.forEach(broker -> broker.startIn(0));
     createTopic(members);
-  }
-
-  /** Gives the topic a delay, in the world's time. Call it before {@link #run}. */
-  ReplicationWorld withDelay(long worldMs) {
-    delays = new DelayInvariants(this, worldMs * clockSpeed());
-    scriptedSettings.put(DeliveryDelay.SETTING, "" + worldMs * clockSpeed());
-    return this;
   }
 
   Map<String, String> topicSettings() {
@@ -493,8 +495,7 @@ final class ReplicationWorld {
     switch (random().nextBoolean() ? favourite : random().nextInt(FAULTS)) {
       case 0 -> restart(broker, broker::kill);
       case 1 -> restart(broker, broker::shutDown);
-      case MACHINE_CRASH ->
-          restart(broker, scenario == Scenario.OPERATOR ? broker::kill : broker::losePower);
+      case 2 -> restart(broker, scenario == Scenario.OPERATOR ? broker::kill : broker::losePower);
       case 3 -> cutFromControllers(broker);
       case 4 -> {
         int other = 1 + random().nextInt(brokers.size());

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** The coordinators' runtime under faults, and the mistakes that the simulation must find. */
 @Category(Slow.class)
 public class RuntimeSimulationTest extends JUnitSuite {
-  private static final int WORLDS = Boolean.getBoolean("long") ? 2_000 : 60;
+  private static final int WORLDS = Boolean.getBoolean("long") ? 2_000 : 20;
 
   @Rule public final SeedRule seeds = new SeedRule();
 

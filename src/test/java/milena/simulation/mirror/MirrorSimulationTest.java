@@ -15,7 +15,7 @@ import org.scalatestplus.junit.JUnitSuite;
  * Simulate} runs further seeds.
  */
 public class MirrorSimulationTest extends JUnitSuite {
-  private static final int WORLDS = 200;
+  private static final int WORLDS = 400;
 
   @Rule public final SeedRule seeds = new SeedRule();
 
