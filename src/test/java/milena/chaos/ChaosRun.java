@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -265,12 +266,18 @@ final class ChaosRun {
       topics.check();
       Replicas replicas = new Replicas(admin, allPartitions);
       awaitTogether(replicas);
-      finish(changelog);
+      tell("all replicas are in sync");
+      // Each workload mostly waits for its own sessions and transactions to time out.
+      CompletableFuture<Void> finished =
+          CompletableFuture.allOf(
+              inBackground(() -> transactions.finish(PROGRESS_SECONDS)),
+              inBackground(() -> streams.finish(PROGRESS_SECONDS)));
       clients.stopProducers();
-      awaitAllDelivered(clients);
+      finish(changelog);
+      awaitAllDelivered();
       clients.stopMembers();
-      transactions.finish(PROGRESS_SECONDS);
-      streams.finish(PROGRESS_SECONDS);
+      finished.join();
+      tell("the workloads have finished");
       rereaders.finish(PROGRESS_SECONDS);
       if (secure.isPresent()) {
         secure.get().finish(PROGRESS_SECONDS);
@@ -323,6 +330,10 @@ final class ChaosRun {
       tell(story + ", " + faults.counts() + ", " + operator.counts() + ", " + errors);
       return new Result(findings, faults.counts(), operator.counts(), errors, story);
     }
+  }
+
+  private static CompletableFuture<Void> inBackground(Runnable task) {
+    return CompletableFuture.runAsync(task, each -> new Thread(each).start());
   }
 
   private void checkStandby() {
@@ -488,7 +499,7 @@ final class ChaosRun {
     }
   }
 
-  private void awaitAllDelivered(Clients clients) {
+  private void awaitAllDelivered() {
     for (int group = 0; group < options.groups(); group++) {
       String name = "group-" + group;
       // More may be there than was acknowledged; that shows when it is read in the end.

@@ -19,6 +19,7 @@ import milena.chaos.process.SlowDisk;
 import milena.it.fixture.Await;
 import milena.it.fixture.ToolProcess;
 import milena.testing.Prerequisite;
+import milena.testing.SideBySide;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -32,9 +33,11 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Assert;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
+import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** The fsyncs of the metadata log are slow on all controllers, and then hang on one. */
+@RunWith(SideBySide.class)
 @Category(Slow.class)
 public class HungDiskIT extends JUnitSuite {
   @Test
