@@ -32,6 +32,8 @@ final class ChaosMain {
   /** What the system properties ask for. */
   static ChaosRun.Options options(long seed, int seconds) {
     int nodes = Integer.getInteger("chaos.nodes", 3);
+    // A fault of many nodes, or a slow action, would take all the time of a brief run.
+    boolean isLong = seconds >= 60;
     return new ChaosRun.Options(
         seed,
         nodes,
@@ -42,8 +44,8 @@ final class ChaosMain {
         Namespaces.possible() && !Boolean.getBoolean("chaos.loopback"),
         Boolean.getBoolean("chaos.mirror"),
         Boolean.getBoolean("chaos.secure"),
-        named("chaos.faults", Faults.Fault.class, any -> true),
-        named("chaos.operator", Operator.Action.class, action -> seconds >= 60 || action.isQuick()),
+        named("chaos.faults", Faults.Fault.class, fault -> isLong || fault.isOfOneNode()),
+        named("chaos.operator", Operator.Action.class, action -> isLong || action.isQuick()),
         Integer.getInteger("chaos.operator.every", 5),
         Path.of(System.getProperty("chaos.home", "target/chaos"))
             .resolve(Long.toString(seed))
