@@ -36,8 +36,8 @@ public final class Namespaces implements Place {
     this.home = home;
   }
 
-  /** Whether this system and this user can have namespaces. */
-  public static boolean possible() {
+  /** Whether this system and this user can have namespaces. A process has one probe at a time. */
+  public static synchronized boolean possible() {
     String probe = "mlnaprobe" + ProcessHandle.current().pid();
     return Shell.succeeds("ip netns add " + probe)
         && Shell.succeeds("tc -V")
