@@ -246,6 +246,12 @@
       <artifactId>ratis-server</artifactId>
       <version>3.3.0</version>
     </dependency>
+    <!-- Reads the byte order marks of users' files. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>2.22.0</version>
+    </dependency>
     <!-- RE2/J matches subscription patterns in linear time. -->
     <dependency>
       <groupId>com.google.re2j</groupId>

@@ -16,14 +16,25 @@ import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 public class TextInputTest extends JUnitSuite {
-  private static final String TEXT = "a=1\ncity=Zürich \uFFFD\n";
+  private static final String TEXT = "a=1\ncity=Zürich \uFFFD";
 
   @Test
   public void everyEncodingOfWindowsGivesTheSameText() throws IOException {
+    String windows = TEXT.replace("\n", "\r\n");
+    assertEquals(TEXT, TextInput.of(windows.getBytes(UTF_8), UTF_8).text());
     for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
-      for (String mark : List.of("", "\uFEFF")) {
-        assertEquals(TEXT, TextInput.decode((mark + TEXT.replace("\n", "\r\n")).getBytes(charset)));
-      }
+      assertEquals(TEXT, TextInput.of(("\uFEFF" + windows).getBytes(charset), ISO_8859_1).text());
+    }
+  }
+
+  @Test
+  public void utf16WithoutAMarkIsRejected() {
+    for (Charset charset : List.of(UTF_16LE, UTF_16BE)) {
+      byte[] bytes = "# comment\na=1".getBytes(charset);
+      IOException failure =
+          Assert.assertThrows(
+              IOException.class, () -> TextInput.of(bytes, ISO_8859_1).properties());
+      assertTrue(failure.getMessage(), failure.getMessage().endsWith("save the file as UTF-8"));
     }
   }
 
@@ -31,9 +42,9 @@ public class TextInputTest extends JUnitSuite {
   public void invalidBytesAreNamedWithTheirLineUnlessItIsAComment() throws IOException {
     IOException failure =
         Assert.assertThrows(
-            IOException.class, () -> TextInput.properties(TEXT.getBytes(ISO_8859_1), UTF_8));
+            IOException.class, () -> TextInput.of(TEXT.getBytes(ISO_8859_1), UTF_8).properties());
     assertTrue(failure.getMessage(), failure.getMessage().startsWith("line 2 is not valid UTF-8"));
     assertEquals(
-        Map.of("a", "1"), TextInput.properties("# Zürich\na=1".getBytes(ISO_8859_1), UTF_8));
+        Map.of("a", "1"), TextInput.of("# Zürich\na=1".getBytes(ISO_8859_1), UTF_8).properties());
   }
 }

@@ -226,7 +226,7 @@ public class ClientOptions {
     try {
       return file == null
           ? new Properties()
-          : TextInput.properties(Files.readAllBytes(file), StandardCharsets.UTF_8);
+          : TextInput.of(Files.readAllBytes(file), StandardCharsets.UTF_8).properties();
     } catch (IOException e) {
       throw new CommandFailure("The client settings in " + file + " can't be read", e);
     }

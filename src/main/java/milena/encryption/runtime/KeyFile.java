@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import milena.common.TextInput;
 
 /**
@@ -45,6 +46,9 @@ public final class KeyFile {
 
   private void add(int index, String line) {
     if (!line.isEmpty() && !line.startsWith("#")) {
+      if (!TextInput.isValid(line)) {
+        throw new KeyFailure("it is not valid text; save the file as UTF-8");
+      }
       KeyLine key = KeyLine.parse(line);
       if (keys.putIfAbsent(key.name(), key) != null) {
         throw new KeyFailure("an earlier line has the name " + key.name());
@@ -67,8 +71,7 @@ public final class KeyFile {
       if (bytes.length > BYTES_MAX) {
         throw new IOException("it is larger than 1 MiB");
       }
-      String text = new String(bytes, TextInput.charsetOf(bytes, UTF_8));
-      return text.startsWith("\uFEFF") ? text.substring(1) : text;
+      return TextInput.of(bytes, UTF_8).reader().lines().collect(Collectors.joining("\n"));
     }
   }
 

@@ -36,7 +36,7 @@ public record SourceFiles(Path directory) {
         throw new IOException("it is larger than 1 MiB");
       }
       return Utils.propsToStringMap(
-          TextInput.properties(Files.readAllBytes(file), StandardCharsets.UTF_8));
+          TextInput.of(Files.readAllBytes(file), StandardCharsets.UTF_8).properties());
     } catch (IOException e) {
       throw new IOException("the broker cannot read " + file + ": " + FileErrors.reason(e), e);
     }

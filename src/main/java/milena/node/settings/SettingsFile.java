@@ -48,11 +48,11 @@ record SettingsFile(Map<String, String> named, Config hocon, List<String> warnin
 
   private static SettingsFile readHocon(Path file) {
     try {
-      byte[] bytes = Files.readAllBytes(file);
-      String text = TextInput.decodeSettings(bytes, StandardCharsets.UTF_8);
+      TextInput input = TextInput.of(Files.readAllBytes(file), StandardCharsets.UTF_8);
+      String text = input.settings();
       // Only the library's own reader finds includes next to the file, but it reads no UTF-16.
       Config config =
-          (TextInput.charsetOf(bytes, StandardCharsets.UTF_8).equals(StandardCharsets.UTF_8)
+          (input.charset().equals(StandardCharsets.UTF_8)
                   ? ConfigFactory.parseFile(
                       file.toFile(), ConfigParseOptions.defaults().setAllowMissing(false))
                   : ConfigFactory.parseString(text))
@@ -63,7 +63,8 @@ record SettingsFile(Map<String, String> named, Config hocon, List<String> warnin
       }
       return new SettingsFile(broker, config.withoutPath("milena.broker"), List.of());
     } catch (ConfigException | IOException e) {
-      throw new StartFailure("The configuration file can't be parsed: " + e.getMessage(), e);
+      throw new StartFailure(
+          "The configuration file " + file + " can't be parsed: " + e.getMessage(), e);
     }
   }
 
@@ -71,7 +72,7 @@ record SettingsFile(Map<String, String> named, Config hocon, List<String> warnin
     Properties properties;
     try {
       // Kafka reads this file as Latin-1.
-      properties = TextInput.properties(Files.readAllBytes(file), StandardCharsets.ISO_8859_1);
+      properties = TextInput.of(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).properties();
     } catch (IOException e) {
       throw new StartFailure(
           "The configuration file " + file + " can't be parsed: " + e.getMessage(), e);

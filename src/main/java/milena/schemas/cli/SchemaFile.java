@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -123,7 +124,7 @@ final class SchemaFile {
       if (bytes.length > FILE_BYTES_MAX) {
         throw new CommandFailure("The file " + file + " is too large for a schema.");
       }
-      return TextInput.decode(bytes).stripTrailing();
+      return TextInput.of(bytes, StandardCharsets.UTF_8).text().stripTrailing();
     } catch (IOException e) {
       throw new CommandFailure("The file " + file + " can't be read", e);
     }

@@ -41,8 +41,7 @@ public class SettingsTest extends JUnitSuite {
             text.getBytes(StandardCharsets.ISO_8859_1),
             ("\uFEFF" + text).getBytes(StandardCharsets.UTF_8),
             ("\uFEFF" + text).getBytes(utf16),
-            ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16BE),
-            text.getBytes(utf16))) {
+            ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16BE))) {
       Path file = Files.write(folder.newFile().toPath(), bytes);
       assertEquals(
           Map.of("node.id", "7", "broker.rack", "Z\u00fcrich"),

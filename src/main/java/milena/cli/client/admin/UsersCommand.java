@@ -105,7 +105,11 @@ public final class UsersCommand extends ClusterCommandGroup {
         char[] typed = console.readPassword("Password: ");
         return typed == null ? null : new String(typed);
       }
-      return TextInput.of(System.in, StandardCharsets.UTF_8).reader().readLine();
+      String line = TextInput.of(System.in, StandardCharsets.UTF_8).reader().readLine();
+      if (line != null && !TextInput.isValid(line)) {
+        throw new CommandFailure("The password on standard input is not valid UTF-8 text.");
+      }
+      return line;
     }
   }
 

@@ -316,7 +316,9 @@ public final class ReassignCommand extends ClusterCommandGroup {
   private static ReassignmentPlan readPlan(Path file) {
     try {
       return ReassignmentPlan.read(
-          TextInput.decode(Files.readAllBytes(file)).getBytes(StandardCharsets.UTF_8),
+          TextInput.of(Files.readAllBytes(file), StandardCharsets.UTF_8)
+              .text()
+              .getBytes(StandardCharsets.UTF_8),
           file.toString());
     } catch (IOException e) {
       throw new CommandFailure("The plan " + file + " can't be read", e);

@@ -372,6 +372,11 @@ public final class ProduceCommand extends ClientCommand {
       }
       next += lines.size();
       String value = lines.size() == 1 ? lines.get(0) : String.join("\n", lines);
+      if (charset != exact && !TextInput.isValid(value)) {
+        throw new CommandFailure(
+            "%s is not valid %s text, which the byte order mark announces."
+                .formatted(source.get(), text.charset()));
+      }
       if (!isText || !isEmpty(value)) {
         send(value.getBytes(charset), source);
       }
