@@ -57,7 +57,7 @@ public final class MetadataFeed extends AbstractBehavior<Object> {
    * @param after the number of the last event the follower has applied
    * @param snapshot the last event in the image
    * @param offset how many bytes of that image it has
-   * @param applied identifies the follower's events
+   * @param applied identifies the follower's events; null if it asks for no events
    */
   public record Ask(
       long number,

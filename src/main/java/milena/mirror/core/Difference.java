@@ -1,5 +1,7 @@
 package milena.mirror.core;
 
+import java.util.Objects;
+
 /**
  * One result of comparing this cluster with a source. It travels as JSON.
  *
@@ -38,6 +40,10 @@ public record Difference(Kind kind, Verdict verdict, String text) {
     Kind(Verdict usual) {
       this.usual = usual;
     }
+
+    public Verdict usual() {
+      return usual;
+    }
   }
 
   /** The source has shown the mirror's user no selected group. */
@@ -46,6 +52,10 @@ public record Difference(Kind kind, Verdict verdict, String text) {
           Kind.OFFSETS,
           Verdict.NOTE,
           "no committed offsets were compared, because the source lists no selected group for the mirror's user.");
+
+  public Difference {
+    Objects.requireNonNull(verdict);
+  }
 
   public Difference(Kind kind, String text) {
     this(kind, kind.usual, text);

@@ -16,7 +16,7 @@ public final class Differences {
 
   /** Adds a difference with the usual verdict. The subjects replace {@code %s} in the text. */
   public void add(Kind kind, Object subject, String text) {
-    add(kind, null, subject, text);
+    add(kind, kind.usual(), subject, text);
   }
 
   public void add(Kind kind, Verdict verdict, Object subject, String text) {

@@ -100,12 +100,7 @@ final class CopyableOffsets {
       if (capped.getAsLong() == surveyed.get(at).sourceEnd()
           || ends.isPromotionOffset(at, capped.getAsLong())) {
         found.add(
-            Kind.SKIPPED_OFFSETS,
-            null,
-            group,
-            at,
-            detail,
-            "groups continue at the end of the copy: %s.");
+            Kind.SKIPPED_OFFSETS, group, at, detail, "groups continue at the end of the copy: %s.");
       } else {
         found.pending(group, at, detail);
       }
@@ -125,7 +120,6 @@ final class CopyableOffsets {
         && SourceRecords.mayExist(client, at, from, partition.deletedEnd())) {
       found.add(
           Kind.OFFSETS,
-          null,
           group,
           at,
           "committed %d, but the mirror starts at %d".formatted(offset, partition.start()),

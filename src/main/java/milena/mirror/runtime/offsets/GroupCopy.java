@@ -74,7 +74,6 @@ final class GroupCopy {
         } else if (error == Errors.OFFSET_METADATA_TOO_LARGE) {
           found.add(
               Kind.OFFSETS,
-              null,
               group,
               at,
               "the offset's metadata is too large; raise offset.metadata.max.bytes",

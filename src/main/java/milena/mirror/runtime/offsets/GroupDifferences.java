@@ -28,7 +28,6 @@ public record GroupDifferences(Differences found, Predicate<String> isRequested,
     if (isMoving ? own != sourceOffset : group.isActive() || own < sourceOffset && !isActiveHere) {
       add(
           Kind.OFFSETS,
-          null,
           group.id(),
           at,
           offsets,
@@ -36,7 +35,6 @@ public record GroupDifferences(Differences found, Predicate<String> isRequested,
     } else if (own < sourceOffset) {
       add(
           Kind.SKIPPED_OFFSETS,
-          null,
           group.id(),
           at,
           offsets,
@@ -48,6 +46,10 @@ public record GroupDifferences(Differences found, Predicate<String> isRequested,
     if (group.isActive() && isRequested.test(at.topic())) {
       found.add(Kind.ACTIVE_GROUP, group.id(), "groups still consume at the source: %s.");
     }
+  }
+
+  void add(Kind kind, String group, TopicPartition at, String detail, String text) {
+    add(kind, kind.usual(), group, at, detail, text);
   }
 
   void add(

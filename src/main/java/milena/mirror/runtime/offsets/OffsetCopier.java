@@ -205,7 +205,6 @@ public final class OffsetCopier {
                 } else {
                   found.add(
                       Kind.SKIPPED_OFFSETS,
-                      null,
                       group.id(),
                       at,
                       "offset " + own.offset(),

@@ -43,7 +43,6 @@ record ShareCopier(
             found.pending(group.id(), at, "its start offset could not be set");
             found.add(
                 Kind.GROUP_STATE,
-                null,
                 group.id(),
                 at,
                 start + " there, " + own + " here",
