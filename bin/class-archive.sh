@@ -40,7 +40,8 @@ fi
   grep -sv '^@cp ' "$jars/lib/node.classlist" || :
 } | awk 'NF && !/ source: /{ sub(/ id: .*/, ""); if (!seen[$0]++) print }' >"$archive.list$$"
 
-nice -n 19 "$@" -Xshare:dump -Xlog:disable -Xlog:all=error \
+# In a build, a low priority would starve the dump beside other work.
+${list:+nice -n 19} "$@" -Xshare:dump -Xlog:disable -Xlog:all=error \
   -XX:SharedClassListFile="$archive.list$$" -XX:SharedArchiveFile="$archive.new$$" -jar "$from/milena.jar" &
 dump=$!
 # The node holds this process's standard input open, and its exit must leave nothing running.
