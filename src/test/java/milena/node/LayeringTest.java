@@ -13,6 +13,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -90,28 +92,37 @@ public class LayeringTest extends JUnitSuite {
     classes = ProductClasses.get();
   }
 
+  /** A part must be usable, testable and readable without what is above and beside it. */
   @Test
   public void packagesSeeOnlyLowerLayers() {
-    for (int layer = 0; layer < LAYERS.size(); layer++) {
-      for (String name : LAYERS.get(layer)) {
-        String[] hidden = hiddenFrom(layer, name);
-        if (hidden.length > 0) {
-          noClasses()
-              .that()
-              .resideInAnyPackage(packagesOf(Stream.of(name)))
-              .should()
-              .dependOnClassesThat()
-              .resideInAnyPackage(hidden)
-              .because(
-                  name
-                      + " is in layer "
-                      + layer
-                      + ": it must be usable, testable and readable without what is above and"
-                      + " beside it; hand in what it needs as a value or an interface of its own")
-              .check(classes);
+    Map<String, Part> parts = new HashMap<>();
+    classes.forEach(type -> parts.computeIfAbsent(type.getPackageName(), LayeringTest::partOf));
+    List<String> upwards = new ArrayList<>();
+    for (JavaClass type : classes) {
+      Part from = parts.get(type.getPackageName());
+      for (Dependency each : type.getDirectDependenciesFromSelf()) {
+        Part to = parts.get(each.getTargetClass().getPackageName());
+        if (from != null && to != null && !to.equals(from) && to.layer() >= from.layer()) {
+          upwards.add(each.getDescription());
         }
       }
     }
+    assertEquals("Pass these in as values, or through an interface", List.of(), upwards);
+  }
+
+  private record Part(int layer, String packages) {}
+
+  /** Returns null for a package that is in no layer. */
+  private static Part partOf(String name) {
+    for (int layer = 0; layer < LAYERS.size(); layer++) {
+      for (String part : LAYERS.get(layer)) {
+        if (Stream.of(part.split(" "))
+            .anyMatch(each -> (name + ".").startsWith("milena." + each + "."))) {
+          return new Part(layer, part);
+        }
+      }
+    }
+    return null;
   }
 
   @Test
@@ -484,11 +495,6 @@ public class LayeringTest extends JUnitSuite {
                         + "|OffsetAndMetadata|OffsetAndTimestamp|AcknowledgeType"
                         + "|ConsumerPartitionAssignor.*|internals\\.ConsumerProtocol"
                         + "|[A-Za-z]*Exception))"));
-  }
-
-  private static String[] hiddenFrom(int layer, String name) {
-    return packagesOf(
-        LAYERS.stream().skip(layer).flatMap(List::stream).filter(other -> !other.equals(name)));
   }
 
   private static String[] packagesOf(Stream<String> parts) {
