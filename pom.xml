@@ -36,9 +36,9 @@
     <fastOnly>true</fastOnly>
     <excludedGroups>milena.testing.Slow</excludedGroups>
     <maven.test.redirectTestOutputToFile>${fastOnly}</maven.test.redirectTestOutputToFile>
-    <!-- These slow tests need the whole machine. ArchiveIT waits for a process of the lowest priority,
-         and CentralBundleIT for a whole build. -->
-    <alone>**/chaos/**/*IT.java, **/ArchiveIT.java, **/CentralBundleIT.java</alone>
+    <!-- These slow tests need the whole machine: they have deadlines, wait for a process of the
+         lowest priority, or run a whole build. -->
+    <alone>**/ChaosIT.java, **/PausedVoterIT.java, **/RollingRestartIT.java, **/KubernetesIT.java, **/ArchiveIT.java, **/CentralBundleIT.java</alone>
     <skipAlone>${skipITs}</skipAlone>
     <!-- bin/milena builds only the part of deploy/layout.xml that a command needs. -->
     <layout.target>layout</layout.target>
@@ -706,7 +706,7 @@
           <!-- The simulation takes longest, so it starts early. -->
           <runOrder>reversealphabetical</runOrder>
           <properties><listener>milena.testing.TestLimits,milena.testing.ClassTimes</listener></properties>
-          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} @{test.agent} -DfastOnly=${fastOnly} ${test.properties} --add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC ${test.jit} @{test.agent} -DfastOnly=${fastOnly} ${test.properties}</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -947,6 +947,32 @@
       <properties>
         <fastOnly>false</fastOnly>
         <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the fast and the slow tests of one file in src/test/areas: mvn verify -Darea=log -->
+      <id>area</id>
+      <activation><property><name>area</name></property></activation>
+      <properties>
+        <fastOnly>false</fastOnly>
+        <excludedGroups>milena.testing.Extended</excludedGroups>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+        <!-- Failsafe runs the unit tests too, beside the integration tests that wait. -->
+        <test>none</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <failsafe.includesFile>src/test/areas/${area}</failsafe.includesFile>
+        <!-- Of the classes that the file matches, this leaves out the fixtures. -->
+        <alone>%regex[.*(?&lt;!Test|IT)\.class]</alone>
+        <skipAlone>true</skipAlone>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests the package that target/ has already, without packaging again. -->
+      <id>packaged</id>
+      <properties>
+        <layout.target>servers</layout.target>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <jdeb.skip>true</jdeb.skip>
       </properties>
     </profile>
     <profile>

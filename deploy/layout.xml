@@ -6,7 +6,14 @@
   <property name="time" value="01/01/2026 12:00 PM"/>
   <presetdef name="fixed-jar"><jar modificationtime="${time}"/></presetdef>
 
-  <target name="layout" depends="tools, node, class-archive, artifacts, milena-test, milena-streams, debian, tests, servers"/>
+  <target name="layout" depends="node, debian, tests">
+    <parallel>
+      <antcall inheritRefs="true"><target name="class-archive"/><target name="servers"/></antcall>
+      <antcall inheritRefs="true">
+        <target name="tools"/><target name="artifacts"/><target name="milena-test"/><target name="milena-streams"/>
+      </antcall>
+    </parallel>
+  </target>
 
   <!-- Runs a second Maven with this one's settings, on a pom whose jars must never meet ours. -->
   <macrodef name="resolve">

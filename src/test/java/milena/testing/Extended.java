@@ -9,38 +9,36 @@ package milena.testing;
  * larger variant of a slow test. No guarantee about records may depend on it alone. The names of
  * the parts that need Kubernetes start with "Chart".
  */
-public final class Extended {
-  private Extended() {}
+public interface Extended extends Slow {
+  interface Tools extends Extended {}
 
-  public interface Tools extends Slow {}
+  interface ChartGrowth extends Extended {}
 
-  public interface ChartGrowth extends Slow {}
+  interface Recovery extends Extended {}
 
-  public interface Recovery extends Slow {}
+  interface ChartRollback extends Extended {}
 
-  public interface ChartRollback extends Slow {}
+  interface Projects extends Extended {}
 
-  public interface Projects extends Slow {}
+  interface ChartGuard extends Extended {}
 
-  public interface ChartGuard extends Slow {}
+  interface Examples extends Extended {}
 
-  public interface Examples extends Slow {}
+  interface ChartScaling extends Extended {}
 
-  public interface ChartScaling extends Slow {}
+  interface Parity extends Extended {}
 
-  public interface Parity extends Slow {}
+  interface ChartSecurity extends Extended {}
 
-  public interface ChartSecurity extends Slow {}
+  interface Publishing extends Extended {}
 
-  public interface Publishing extends Slow {}
+  interface ChartRecovery extends Extended {}
 
-  public interface ChartRecovery extends Slow {}
+  interface Gradle extends Extended {}
 
-  public interface Gradle extends Slow {}
+  interface ChartRollout extends Extended {}
 
-  public interface ChartRollout extends Slow {}
+  interface Embedded extends Extended {}
 
-  public interface Embedded extends Slow {}
-
-  public interface ChartControllers extends Slow {}
+  interface ChartControllers extends Extended {}
 }
