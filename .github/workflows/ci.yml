@@ -4,21 +4,19 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   tests:
-    name: .ci/run ${{ matrix.option }}
-    strategy:
-      fail-fast: false
-      matrix:
-        option: ["", --all]
     runs-on: ubuntu-latest
     timeout-minutes: 180
     # .ci/run installs Debian's packages. The chaos and Kubernetes tests create namespaces and mounts.
@@ -42,9 +40,10 @@ jobs:
         with:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('**/pom.xml') }}
-      - run: .ci/run ${{ matrix.option }}
+      # A new seed can find an old bug, which must not fail an unrelated change.
+      - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--all' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports${{ matrix.option }}
-          path: target/*-reports
+          name: test-reports
+          path: target/clone/target/*-reports
