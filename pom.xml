@@ -961,8 +961,8 @@
         <test>none</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.includesFile>src/test/areas/${area}</failsafe.includesFile>
-        <!-- Of the classes that the file matches, this leaves out the fixtures. -->
-        <alone>%regex[.*(?&lt;!Test|IT)\.class]</alone>
+        <!-- No class runs alone. Nested classes are fixtures, some with tests that fail on purpose. -->
+        <alone>**/*$*</alone>
         <skipAlone>true</skipAlone>
       </properties>
     </profile>

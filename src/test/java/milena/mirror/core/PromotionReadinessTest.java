@@ -30,7 +30,9 @@ public class PromotionReadinessTest extends JUnitSuite {
         "t-0: a transaction is open at the source.", check(5_000, State.FOLLOWING, 8, 10, 8));
     assertNotEquals("", check(5_000, State.FOLLOWING, 9, 10, 10));
     assertNotEquals("", check(5_000, State.FOLLOWING, 11, 10, 10));
-    assertNotEquals("", check(5_000, State.FOLLOWING, 10, 10, -1));
+    assertEquals(
+        "t-0: the source does not report the end offset.",
+        check(5_000, State.FOLLOWING, 10, 10, -1));
     assertNotEquals("", check(5_000, State.CHECKING, 10, 10, 10));
   }
 

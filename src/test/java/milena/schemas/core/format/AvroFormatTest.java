@@ -132,6 +132,13 @@ public class AvroFormatTest extends JUnitSuite {
   }
 
   @Test
+  public void aFieldCannotChangeBetweenAValueAndACollection() {
+    for (String many : List.of("{'type':'array','items':'int'}", "{'type':'map','values':'int'}")) {
+      AVRO.neitherReads(record("Order", "n", many), record("Order", "n", "'int'"), "/n");
+    }
+  }
+
+  @Test
   public void incompatibilitiesInsideAnOptionalRecordNameTheField() {
     String before = record("Order", "cup", "['null'," + record("Cup", "ml", "'int'") + "]");
     AVRO.onlyFirstReads(before.replace("int", "long"), before, "/cup/ml");
