@@ -52,7 +52,6 @@ import milena.streams.link.BrokerLink;
 import milena.streams.link.ReadRequest;
 import milena.streams.link.ReadResponse;
 import milena.testing.LogLines;
-import milena.testing.SideBySide;
 import milena.testing.Slow;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -70,11 +69,9 @@ import org.junit.Before;
 import org.junit.ClassRule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
-import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** No failure, reset or recreated topic makes a group commit past an unfinished record. */
-@RunWith(SideBySide.class)
 @Category(Slow.class)
 public class UnfinishedRecordsIT extends JUnitSuite {
   @ClassRule public static final StreamsRule STREAMS = new StreamsRule();
