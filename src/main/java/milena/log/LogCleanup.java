@@ -146,7 +146,7 @@ public final class LogCleanup {
       if (!segment.indexes().isLargestVerified()) {
         return segment;
       }
-      if (segment.lastUsedMs() >= expiredMs) {
+      if (segment.size() > 0 && segment.lastUsedMs() >= expiredMs) {
         break;
       }
     }

@@ -65,15 +65,19 @@ public record RetentionPlan(int segmentCount, Reason reason) {
       if (end > offsets.highWatermark() || last && segment.size() == 0) {
         break;
       }
-      byTime = byTime && end <= limitedEnd && ageMs(segment, tiering, nowMs) > limits.ms();
+      byTime = byTime && end <= limitedEnd;
+      boolean isExpired = byTime && ageMs(segment, tiering, nowMs) > limits.ms();
+      // A segment that compaction has emptied has no records to keep later segments for.
+      byTime = isExpired || byTime && segment.size() == 0;
       bySize = bySize && end <= limitedEnd && excess >= segment.size();
       excess -= segment.size();
       boolean byStart = end <= offsets.logStart() && (!last || tiering.enabled());
-      if (!byStart && !byTime && !bySize) {
+      if (byStart || isExpired || bySize) {
+        Reason reason = byStart ? Reason.LOG_START : isExpired ? Reason.TIME : Reason.SIZE;
+        plan = new RetentionPlan(i + 1, reason);
+      } else if (!byTime) {
         break;
       }
-      plan =
-          new RetentionPlan(i + 1, byStart ? Reason.LOG_START : byTime ? Reason.TIME : Reason.SIZE);
     }
     return plan;
   }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,6 +118,50 @@ public class CompactionTest extends JUnitSuite {
     return TestBatches.readAll(view, view.logStartOffset(), view.logEndOffset(), 1 << 20).stream()
         .map(read -> read.offset() + ":" + read.key() + "=" + read.value())
         .toList();
+  }
+
+  @Test
+  public void anEmptiedSegmentDoesNotDelayRetention() throws Exception {
+    try (PartitionLog log = openNew(segmentPerBatch())) {
+      put(log, "a", "1");
+      put(log, "a", "2");
+      put(log, "b", "1");
+      assertTrue(compact(log, NOW));
+      writtenAt(0, NOW + DAY); // as on a replica that was added later
+
+      assertEquals("consumers keep their offsets", 0, startAfterRetention(log, NOW + DAY));
+      assertEquals(3, startAfterRetention(log, NOW + DAY + 1));
+    }
+  }
+
+  @Test
+  public void recordsWithoutTimestampsKeepTheirAge() throws Exception {
+    try (PartitionLog log = openNew(segmentPerBatch())) {
+      append(
+          log,
+          new BatchBuilder(Compression.NONE)
+              .append(-1, TestBatches.bytes("a"), TestBatches.bytes("1"))
+              .append(-1, TestBatches.bytes("a"), TestBatches.bytes("2"))
+              .build());
+      put(log, "b", "1");
+      writtenAt(0, NOW - DAY);
+      assertTrue(compact(log, NOW));
+
+      assertEquals(0, startAfterRetention(log, NOW - 1000));
+      assertEquals(2, startAfterRetention(log, NOW + 1000));
+    }
+  }
+
+  private void writtenAt(long baseOffset, long timeMs) throws Exception {
+    Files.setLastModifiedTime(
+        LogFiles.path(directory(), baseOffset, LogFiles.LOG), FileTime.fromMillis(timeMs));
+  }
+
+  private static long startAfterRetention(PartitionLog log, long nowMs) throws Exception {
+    log.reconfigure(
+        TestSettings.topic(Map.of("cleanup.policy", "compact,delete", "retention.ms", DAY)));
+    log.cleanup().delete(log.cleanup().planRetention(nowMs, log.logEndOffset(), -1), nowMs).erase();
+    return log.logStartOffset();
   }
 
   @Test

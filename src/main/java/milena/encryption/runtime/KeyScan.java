@@ -190,12 +190,13 @@ public final class KeyScan {
         topic, any -> settings.topic(image, topic).compaction().enabled());
   }
 
+  /** A sum, because a rewritten segment may keep an earlier time than the others. */
   private static long compactedMs(LogView log) throws IOException {
-    long lastMs = 0;
+    long sumMs = 0;
     for (ClosedSegment segment : log.closedSegments()) {
-      lastMs = Math.max(lastMs, segment.compactedMs());
+      sumMs += segment.compactedMs();
     }
-    return lastMs;
+    return sumMs;
   }
 
   /** Uncommitted records count, and are scanned again since they may be replaced. */

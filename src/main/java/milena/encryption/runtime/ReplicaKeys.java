@@ -32,7 +32,7 @@ final class ReplicaKeys {
   private int epoch = -1;
 
   /**
-   * @param compactedMs when compaction last rewrote the log; 0 for never
+   * @param compactedMs changes when compaction rewrites the log; 0 for never
    */
   ReplicaKeys(String topic, long logStart, long compactedMs) {
     this.topic = topic;

@@ -359,7 +359,7 @@ public final class Compaction {
           return null;
         }
       }
-      Group group = new Group(List.copyOf(sources), target.finish());
+      Group group = new Group(List.copyOf(sources), target.finish(sources));
       target = null;
       return group;
     } finally {

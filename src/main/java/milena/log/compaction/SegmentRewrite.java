@@ -49,9 +49,10 @@ final class SegmentRewrite {
    * Returns the fsynced segment. The last write needs no room, so a full disk can still drop
    * segments of which little remains, such as old committed offsets.
    */
-  Segment finish() throws IOException {
+  Segment finish(List<Segment> sources) throws IOException {
     target.write();
     target.seal();
+    target.inheritAge(sources.get(sources.size() - 1));
     target.force();
     target.file().closeUntilNeeded(); // the log may close before it takes the segment
     return target;

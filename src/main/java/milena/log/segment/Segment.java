@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
@@ -374,6 +375,17 @@ public final class Segment implements SegmentFacts {
   @Override
   public long modifiedMs() throws IOException {
     return Files.getLastModifiedTime(file.path()).toMillis();
+  }
+
+  /**
+   * A segment without timestamps is as old as its file, so a rewritten one takes its source's time.
+   * The extra millisecond still shows that the file has changed.
+   */
+  public void inheritAge(Segment source) throws IOException {
+    if (indexes.largest().timestampMs() < 0) {
+      FileTime time = FileTime.fromMillis(source.modifiedMs() + 1);
+      Files.setAttribute(file.path(), "lastModifiedTime", time);
+    }
   }
 
   /** Renames the files with another suffix. Readers find them under either name. */

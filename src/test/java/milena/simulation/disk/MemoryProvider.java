@@ -224,6 +224,8 @@ final class MemoryProvider extends FileSystemProvider {
 
   @Override
   public void setAttribute(Path path, String name, Object value, LinkOption... options) {
-    throw new UnsupportedOperationException();
+    if (!name.equals("lastModifiedTime")) { // files have no times here
+      throw new UnsupportedOperationException();
+    }
   }
 }
