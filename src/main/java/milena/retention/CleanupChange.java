@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import milena.common.config.ConfigLayers.SourcedValue;
+import milena.common.config.DeliveryDelay;
 import milena.common.config.SettingUnits;
 import milena.common.config.SimilarNames;
 import milena.retention.TopicSurvey.Effective;
@@ -34,7 +35,7 @@ public record CleanupChange(
   public static final List<String> SETTINGS_READ =
       Stream.concat(
               NAMES.stream().flatMap(name -> Stream.of(name, "log." + name)),
-              COARSE_RETENTION.stream())
+              Stream.concat(COARSE_RETENTION.stream(), Stream.of(DeliveryDelay.SETTING)))
           .toList();
 
   /** The sources of dynamic settings, highest precedence first. */
@@ -85,7 +86,10 @@ public record CleanupChange(
   boolean matters() {
     return resource.type() != ConfigResource.Type.GROUP
         && Stream.concat(set.keySet().stream(), unset.stream())
-            .anyMatch(name -> NAMES.stream().map(this::nameHere).anyMatch(name::equals));
+            .anyMatch(
+                name ->
+                    name.equals(DeliveryDelay.SETTING)
+                        || NAMES.stream().map(this::nameHere).anyMatch(name::equals));
   }
 
   /** Whether the change explicitly makes one topic keep less, which a script may do unconfirmed. */
@@ -139,10 +143,13 @@ public record CleanupChange(
   Cleanup after(Map<String, Effective> topic, Map<String, Effective> broker) {
     String policy = valueOf(topic, POLICY, () -> "delete");
     boolean deletes = policy.contains("delete");
+    long delayMs = Long.parseLong(valueOf(topic, DeliveryDelay.SETTING, () -> "0").strip());
+    long retentionMs =
+        deletes ? limit(valueOf(topic, RETENTION_MS, () -> retentionMsOf(broker))) : Long.MAX_VALUE;
     return new Cleanup(
-        deletes ? limit(valueOf(topic, RETENTION_MS, () -> retentionMsOf(broker))) : Long.MAX_VALUE,
+        DeliveryDelay.retentionMs(retentionMs, delayMs),
         deletes ? limit(valueOf(topic, RETENTION_BYTES, () -> "-1")) : Long.MAX_VALUE,
-        policy.contains("compact"),
+        policy.contains("compact") && delayMs == 0,
         Boolean.parseBoolean(valueOf(topic, TIERED, () -> "false")));
   }
 

@@ -73,6 +73,17 @@ public class DataLossPreviewTest extends JUnitSuite {
     assertEquals(List.of(), preview(BROKER, "log.retention.ms", "9500", true));
   }
 
+  @Test
+  public void aDelayedTopicKeepsItsRecordsForTwoDelays() {
+    String delay = "milena.delivery.delay.ms";
+    settings.put(delay, new Effective("4000", ConfigSource.TOPIC_CONFIG, List.of()));
+    settings.put("retention.ms", new Effective("7000", ConfigSource.TOPIC_CONFIG, List.of()));
+    assertEquals(List.of(), preview(ORDERS, "retention.ms", "5000", true));
+    assertEquals(
+        List.of("With retention.ms=7000, up to 10 records of orders expire at once."),
+        preview(ORDERS, delay, "1000", true));
+  }
+
   private static Effective dynamic(String value) {
     return new Effective(value, ConfigSource.DYNAMIC_BROKER_CONFIG, List.of());
   }

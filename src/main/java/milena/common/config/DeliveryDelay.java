@@ -49,11 +49,12 @@ public final class DeliveryDelay {
   }
 
   /**
-   * Returns the retention time in effect. A broker's default may be lowered at any time, so one
-   * that is too short counts from when the records are due.
+   * Returns the retention time in effect. A broker's default may be lowered below the delay at any
+   * time, and consumers still need time to read the due records. The result never falls when the
+   * setting or the delay rises.
    */
-  static long retentionMs(long configuredMs, long delayMs) {
-    return configuredMs >= 0 && configuredMs <= delayMs ? configuredMs + delayMs : configuredMs;
+  public static long retentionMs(long configuredMs, long delayMs) {
+    return configuredMs < 0 ? configuredMs : Math.max(configuredMs, 2 * delayMs);
   }
 
   /**

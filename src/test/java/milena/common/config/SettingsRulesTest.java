@@ -7,6 +7,7 @@ import static org.junit.Assert.assertTrue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import milena.common.Outcome;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.ConfigResource.Type;
@@ -290,10 +291,13 @@ public class SettingsRulesTest extends JUnitSuite {
   }
 
   @Test
-  public void aDefaultRetentionBelowTheDelayCountsFromWhenRecordsAreDue() {
+  public void aDelayedTopicsRetentionNeverFallsWhenItsSettingRises() {
     Map<String, String> own = Map.of(DeliveryDelay.SETTING, "20000");
     assertEquals(
-        25_000, LogConfig.of(own, node("log.retention.ms", "5000").layers()).retention().ms());
+        List.of(40_000L, 40_000L, 40_000L, 40_001L, -1L),
+        Stream.of("5000", "20000", "20001", "40001", "-1")
+            .map(ms -> LogConfig.of(own, node("log.retention.ms", ms).layers()).retention().ms())
+            .toList());
 
     stored.put(CLUSTER, Map.of("log.retention.ms", "5000"));
     stored.put(TOPIC, own);
@@ -315,7 +319,7 @@ public class SettingsRulesTest extends JUnitSuite {
 
       assertTrue(policy, new SettingsRules(node()).validate(TOPIC, copied, any -> Map.of()).ok());
       assertEquals(
-          new LogConfig.Retention(policy.contains("delete"), -1, 25_000),
+          new LogConfig.Retention(policy.contains("delete"), -1, 40_000),
           LogConfig.of(copied, node().layers()).retention());
     }
   }
