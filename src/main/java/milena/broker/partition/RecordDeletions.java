@@ -8,9 +8,9 @@ import milena.replication.LeaderState;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Tracks the pending DeleteRecords requests of one leader epoch. A request is completed when all
- * live replicas have raised their log start to its offset and this replica has saved its own on
- * disk, or at its deadline.
+ * Tracks the pending DeleteRecords requests of one leader epoch. A request waits until all live
+ * replicas have raised their log start to its offset, and then until this replica has saved its own
+ * on disk. As in Kafka, its deadline limits only the wait for other replicas.
  *
  * <p>The replica's actor owns this object.
  */
@@ -18,7 +18,10 @@ final class RecordDeletions {
   /** The offset that stands for the high watermark. */
   private static final long TO_HIGH_WATERMARK = -1;
 
-  private final DeferredUntil<DeleteRecords> untilDeleted = new DeferredUntil<>();
+  private record Pending(DeleteRecords request, long offset) {}
+
+  private final DeferredUntil<Pending> untilDeleted = new DeferredUntil<>();
+  private final DeferredUntil<Pending> untilSaved = new DeferredUntil<>();
   private final ReplicaLog log;
   private final LeaderState state;
 
@@ -27,7 +30,9 @@ final class RecordDeletions {
     this.state = state;
   }
 
-  /** Raises the log start, or rejects the request; {@link #respond} completes the accepted ones. */
+  /**
+   * Raises the log start, or rejects the request; {@link #response} completes the accepted ones.
+   */
   void begin(DeleteRecords delete) {
     long highWatermark = state.highWatermark();
     long offset =
@@ -41,12 +46,12 @@ final class RecordDeletions {
       respond(delete, Errors.OFFSET_OUT_OF_RANGE, -1);
     } else {
       log.get().raiseLogStart(offset);
-      untilDeleted.add(offset, delete.deadlineNanos(), delete);
+      untilDeleted.add(offset, delete.deadlineNanos(), new Pending(delete, offset));
     }
   }
 
   boolean isEmpty() {
-    return untilDeleted.isEmpty();
+    return untilDeleted.isEmpty() && untilSaved.isEmpty();
   }
 
   private long lowWatermark() {
@@ -55,9 +60,13 @@ final class RecordDeletions {
 
   /** Completes the requests whose offset all live replicas have reached. */
   void response() {
-    if (!untilDeleted.isEmpty()) {
+    if (!isEmpty()) {
+      untilDeleted.reached(
+          lowWatermark(), each -> untilSaved.add(each.offset(), Long.MAX_VALUE, each));
       long low = Math.min(log.savedStart(), lowWatermark());
-      untilDeleted.reached(low, each -> respond(each, Errors.NONE, low));
+      untilSaved.reached(
+          log.savedStart(),
+          each -> respond(each.request(), Errors.NONE, Math.max(each.offset(), low)));
     }
   }
 
@@ -67,12 +76,14 @@ final class RecordDeletions {
   }
 
   void expire(long nowNanos) {
-    untilDeleted.expire(nowNanos, each -> respond(each, Errors.REQUEST_TIMED_OUT, lowWatermark()));
+    untilDeleted.expire(
+        nowNanos, each -> respond(each.request(), Errors.REQUEST_TIMED_OUT, lowWatermark()));
   }
 
   /** Ends the leader epoch: completes all requests with this error. */
   void resign(Errors error) {
-    untilDeleted.abandon(each -> respond(each, error, -1));
+    untilDeleted.abandon(each -> respond(each.request(), error, -1));
+    untilSaved.abandon(each -> respond(each.request(), error, -1));
   }
 
   private static void respond(DeleteRecords delete, Errors error, long lowWatermark) {

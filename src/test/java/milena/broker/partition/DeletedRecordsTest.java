@@ -48,7 +48,8 @@ public class DeletedRecordsTest extends JUnitSuite {
     for (int i = 0; i < 2; i++) {
       node.blocking.execute(() -> awaitQuietly(disk));
     }
-    leader.tell(new DeleteRecords(2, Long.MAX_VALUE, probe.getRef()::tell));
+    // The deadline limits only the wait for other replicas.
+    leader.tell(new DeleteRecords(2, System.nanoTime(), probe.getRef()::tell));
     probe.expectNoMessage(Duration.ofMillis(100));
     assertEquals(Map.of(), node.files.readCheckpoint(Checkpoint.LOG_START));
     disk.countDown();

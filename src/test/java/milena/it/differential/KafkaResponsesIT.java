@@ -80,6 +80,25 @@ public class KafkaResponsesIT extends JUnitSuite {
   }
 
   @Test
+  public void aTimeoutLimitsOnlyTheWaitForOtherReplicas() {
+    session.run(ConfigOperations.set(ConfigOperations.TOPIC, "~a", "flush.messages", "1"));
+    for (int offset = 1; offset <= 20; offset++) {
+      int timeoutMs = -(offset % 2);
+      expect(
+          "responses[id of ~a].partition_responses[0].error_code",
+          "NONE",
+          RecordOperations.produce("~a", 0, Batches.valid(1))
+              .with("timeout_ms", timeoutMs, "acks", offset <= 10 ? 1 : -1));
+      var partition = fields("partition_index", 0, "offset", offset);
+      var topics = List.of(fields("name", "~a", "partitions", List.of(partition)));
+      expect(
+          "topics[~a].partitions[0].error_code",
+          "NONE",
+          Operation.of(ApiKeys.DELETE_RECORDS, "topics", topics, "timeout_ms", timeoutMs));
+    }
+  }
+
+  @Test
   public void configsAreValidatedBeforeTheTopicIsLookedUp() {
     expect(
         "responses[2,~c].error_code",

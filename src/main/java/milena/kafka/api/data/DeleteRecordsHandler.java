@@ -34,9 +34,6 @@ record DeleteRecordsHandler(LocalPartitions partitions)
     implements ApiHandler<DeleteRecordsRequestData> {
   private static final long NO_LOW_WATERMARK = -1;
 
-  /** Added to the replica's timeout, so that its own response comes first. */
-  private static final Duration GRACE = Duration.ofSeconds(1);
-
   @Override
   public CompletionStage<DeleteRecordsResponseData> handle(
       RequestContext context, DeleteRecordsRequestData request) {
@@ -97,7 +94,7 @@ record DeleteRecordsHandler(LocalPartitions partitions)
         .replica()
         .tell(new PartitionReplica.DeleteRecords(beforeOffset, deadlineNanos, deleted::complete));
     return deleted
-        .orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(timeout.toMillis() + LocalPartitions.LEADER_TIMEOUT_MS, TimeUnit.MILLISECONDS)
         .handle(
             (reply, failure) ->
                 failure != null

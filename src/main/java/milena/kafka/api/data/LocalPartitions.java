@@ -26,6 +26,11 @@ public record LocalPartitions(
     ConsumerMeters readers,
     RecentProducers producers,
     FollowerFetchTimes followers) {
+  /**
+   * Limits the wait for the leader's own work, such as an fsync. As in Kafka, a request's timeout
+   * limits only the wait for other replicas.
+   */
+  static final int LEADER_TIMEOUT_MS = 30_000;
 
   public LocalPartitions(ImageSource images, PartitionRegistry registry) {
     this(

@@ -69,8 +69,6 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     Errors rejection = transaction == null ? Errors.NONE : transaction.rejection();
     ClusterImage image = partitions.image();
     ProduceCall call = new ProduceCall(context, request.acks(), partitions.images());
-    long deadlineNanos =
-        context.receivedNanos() + TimeUnit.MILLISECONDS.toNanos(Math.max(0, request.timeoutMs()));
     for (TopicProduceData data : request.topicData()) {
       TopicImage topic = image.topic(data.name(), data.topicId());
       TopicProduceResponse topicResponse = call.topic(data);
@@ -91,6 +89,8 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         }
         bytes += records.remaining();
         context.body().retain();
+        long deadlineNanos =
+            context.receivedNanos() + timeoutNanos(request, topic.partition(index));
         Append append =
             new Append(records, request.acks(), AppendOrigin.CLIENT, -1, deadlineNanos, part);
         Consumer<Append> replica =
@@ -113,6 +113,12 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     }
     context.body().releaseEarly(); // appended records wait for followers in the log
     return call.allSent();
+  }
+
+  private static long timeoutNanos(ProduceRequestData request, PartitionImage partition) {
+    boolean awaitsFollowers = request.acks() < 0 && partition != null && partition.isr().size() > 1;
+    return TimeUnit.MILLISECONDS.toNanos(
+        Math.max(request.timeoutMs(), awaitsFollowers ? 0 : LocalPartitions.LEADER_TIMEOUT_MS));
   }
 
   /**
