@@ -33,6 +33,9 @@ public enum TaggedField {
   /** Response partition for a mirror, one long: the topic's delay, if it has one. */
   DELIVERY_DELAY(ApiKeys.FETCH, 10_003),
 
+  /** Response partition for a follower, longs: a {@code CompactedHistory}. */
+  COMPACTED_HISTORY(ApiKeys.FETCH, 10_004),
+
   /**
    * Request partition: a consumer's offset as a long, then its host and client id. Response
    * partition, ten or more longs: the leader's measurements of that consumer.

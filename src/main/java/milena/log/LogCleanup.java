@@ -11,6 +11,7 @@ import milena.common.OffsetRange;
 import milena.common.config.LogConfig;
 import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionBacklog;
+import milena.log.compaction.CompactionProgress;
 import milena.log.disk.DiskWork;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerStates;
@@ -39,6 +40,7 @@ public final class LogCleanup {
   private final LogStatus status;
   private final LeaderEpochCheckpoint epochs;
   private final TierMark mark;
+  private final CompactionCheckpoint checkpoint;
   private long cleanedUpTo;
 
   /** The last compaction's {@link Compaction#nextDueFrom}. */
@@ -61,6 +63,7 @@ public final class LogCleanup {
       LogStatus status,
       LeaderEpochCheckpoint epochs,
       TierMark mark,
+      CompactionCheckpoint checkpoint,
       long cleanedUpTo) {
     this.directory = directory;
     this.config = config;
@@ -72,6 +75,7 @@ public final class LogCleanup {
     this.status = status;
     this.epochs = epochs;
     this.mark = mark;
+    this.checkpoint = checkpoint;
     this.cleanedUpTo = cleanedUpTo;
   }
 
@@ -84,7 +88,12 @@ public final class LogCleanup {
     return Math.max(cleanedUpTo, dueFrom);
   }
 
-  void truncatedTo(long endOffset) {
+  public CompactionProgress progress() {
+    return checkpoint.current();
+  }
+
+  void truncatedTo(long endOffset) throws IOException {
+    checkpoint.store(progress().endingAt(endOffset));
     cleanedUpTo = Math.min(cleanedUpTo, endOffset);
     dueFrom = Math.min(dueFrom, endOffset);
   }
@@ -259,6 +268,7 @@ public final class LogCleanup {
             segments.all(),
             producers,
             dirtyFrom,
+            progress().compactedTo(),
             backlog,
             nowMs);
     compaction = planned.orElse(null);
@@ -295,12 +305,16 @@ public final class LogCleanup {
     Optional<Compaction.Group> result = running.takeResult();
     if (result.isPresent()) {
       status.changes();
+      if (result.get().removedTo() > 0) {
+        checkpoint.store(progress().removed(result.get().removedTo()));
+      }
       sources = segments.replace(result.get());
       snapshots.deleteStray(segments.all().stream().map(Segment::baseOffset).collect(toSet()));
     }
     compactionOffset = running.nextOffset();
     cleanedUpTo = Math.max(cleanedUpTo, running.cleanedUpTo());
     dueFrom = running.nextDueFrom();
+    checkpoint.store(progress().compacted(compactionOffset, cleanedUpTo));
     return sources;
   }
 }

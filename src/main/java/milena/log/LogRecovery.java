@@ -58,6 +58,7 @@ final class LogRecovery {
   ProducerSnapshots snapshots;
   TierMark mark;
   SegmentList list;
+  CompactionCheckpoint compaction;
   LeaderEpochs epochs = LeaderEpochs.EMPTY;
   LeaderEpochs epochsOnDisk;
   LogVerdict verdict;
@@ -108,6 +109,8 @@ final class LogRecovery {
         files.has(LogFiles.SEGMENT_LIST) ? SegmentList.read(directory) : SegmentList.Content.NONE;
     snapshots = new ProducerSnapshots(directory, files.snapshots());
     mark = files.has(LogFiles.TIER_MARK) ? TierMark.read(directory) : TierMark.none(directory);
+    compaction =
+        new CompactionCheckpoint(directory, files.has(LogFiles.COMPACTION), options.cleanedUpTo());
     FoundLog.Markers markers =
         new FoundLog.Markers(
             mark.exists() ? OptionalLong.of(mark.logStart()) : OptionalLong.empty(),
@@ -273,7 +276,7 @@ final class LogRecovery {
   }
 
   private boolean mayHaveGaps() {
-    return config.compaction().enabled() || options.cleanedUpTo() > 0;
+    return config.compaction().enabled() || compaction.current().hasBegun();
   }
 
   /**

@@ -16,6 +16,7 @@ import milena.common.config.MirrorConfig;
 import milena.log.LogView.ProducerStateView;
 import milena.log.LogView.TimestampAndOffset;
 import milena.log.compaction.CompactionBacklog;
+import milena.log.compaction.CompactionProgress;
 import milena.log.disk.LogFiles;
 import milena.log.producer.ProducerSnapshots;
 import milena.log.producer.ProducerState;
@@ -59,6 +60,7 @@ record LogSnapshot(
     long damagedFrom,
     long sealedBytes,
     long rewrittenUpTo,
+    CompactionProgress compaction,
     LeaderEpochs epochs,
     ProducerStates producers,
     RecentWrites recent,
@@ -79,6 +81,7 @@ record LogSnapshot(
           -1,
           0,
           0,
+          CompactionProgress.NONE,
           LeaderEpochs.EMPTY,
           new ProducerStates(),
           new RecentWrites(),

@@ -23,6 +23,7 @@ final class LogTail {
   private final LeaderEpochCheckpoint epochs;
   private final ProducerStates producers;
   private final ProducerSnapshots snapshots;
+  private final CompactionCheckpoint compaction;
   private final RecentWrites recent = new RecentWrites();
 
   /** The segment with the staged batches; null if there are none. */
@@ -38,6 +39,7 @@ final class LogTail {
       LeaderEpochCheckpoint epochs,
       ProducerStates producers,
       ProducerSnapshots snapshots,
+      CompactionCheckpoint compaction,
       long endOffset,
       long nowMs) {
     this.name = name;
@@ -45,6 +47,7 @@ final class LogTail {
     this.epochs = epochs;
     this.producers = producers;
     this.snapshots = snapshots;
+    this.compaction = compaction;
     this.stagedEnd = endOffset;
     this.writtenEnd = endOffset;
     this.activeSinceMs = nowMs;
@@ -79,7 +82,7 @@ final class LogTail {
     long lastOffset = batch.lastOffset();
     epochs.note(epochs.current().with(batch.partitionLeaderEpoch(), baseOffset));
     if (!hasRoomFor(batch, config, nowMs)) {
-      if (config.compaction().enabled()) {
+      if (config.compaction().enabled() || compaction.current().hasBegun()) {
         segments.active().markUnforced();
       }
       roll(baseOffset, nowMs);

@@ -20,7 +20,8 @@ record LogTruncation(
     RecoveryPoint recoveryPoint,
     LogStatus status,
     TierMark mark,
-    LogCleanup cleanup) {
+    LogCleanup cleanup,
+    LogSource source) {
 
   /** Truncates to the offset; false if the log already ends there or before. */
   boolean cutAt(long offset, LogConfig config) throws IOException {
@@ -88,6 +89,7 @@ record LogTruncation(
     segments.eraseAll(status.startOffset(), logStart);
     snapshots.deleteAbove(-1); // after the segments, which can't restore remote producers
     producers.clear();
+    cleanup.truncatedTo(0);
   }
 
   private void beginAt(long logStart, long localStart) throws IOException {
@@ -95,6 +97,7 @@ record LogTruncation(
     recoveryPoint.restartedAt(localStart);
     status.restartedAt(logStart);
     endAt(localStart);
+    source.onEmptied();
   }
 
   private void endAt(long offset) throws IOException {

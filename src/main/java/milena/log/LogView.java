@@ -7,6 +7,7 @@ import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
 import milena.common.config.MirrorConfig;
 import milena.log.compaction.CompactionBacklog;
+import milena.log.compaction.CompactionProgress;
 import milena.log.segment.LeaderEpochs;
 import milena.log.segment.LogCipher;
 import milena.log.segment.OffsetOutOfLogException;
@@ -172,6 +173,10 @@ public interface LogView {
       long lastTimestampMs,
       int coordinatorEpoch,
       long currentTxnStartOffset) {}
+
+  default CompactionProgress compaction() {
+    return CompactionProgress.NONE;
+  }
 
   /** Measures what awaits compaction. It may read from the disk. */
   default CompactionBacklog compactionBacklog(LogConfig config, long stableOffset, long nowMs)

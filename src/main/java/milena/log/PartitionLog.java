@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.LogConfig;
+import milena.log.compaction.CompactionProgress;
 import milena.log.journal.JournalWrite;
 import milena.log.producer.AppendCheck;
 import milena.log.producer.AppendOutcome;
@@ -68,6 +69,7 @@ public final class PartitionLog implements Closeable {
   private final LogStatus status;
   private final TierMark mark;
   private final LogCleanup cleanup;
+  private final LogSource source;
   private final LogTruncation truncation;
   private final LogVerdict verdict;
   private LogConfig config;
@@ -106,7 +108,15 @@ public final class PartitionLog implements Closeable {
             recovered.damagedFrom,
             !options.cleanShutdown() || recovered.changed);
     this.tail =
-        new LogTail(name, segments, epochs, producers, snapshots, recovered.logEndOffset, nowMs);
+        new LogTail(
+            name,
+            segments,
+            epochs,
+            producers,
+            snapshots,
+            recovered.compaction,
+            recovered.logEndOffset,
+            nowMs);
     this.recoveryPoint =
         new RecoveryPoint(directory, segments, epochs, mark, recovered.recoveryPoint, nowMs);
     this.cleanup =
@@ -121,10 +131,21 @@ public final class PartitionLog implements Closeable {
             status,
             epochs,
             mark,
+            recovered.compaction,
             Math.min(options.cleanedUpTo(), recovered.logEndOffset));
+    this.source = new LogSource(tail, status, epochs, producers, recovered.compaction);
     this.truncation =
         new LogTruncation(
-            segments, tail, epochs, producers, snapshots, recoveryPoint, status, mark, cleanup);
+            segments,
+            tail,
+            epochs,
+            producers,
+            snapshots,
+            recoveryPoint,
+            status,
+            mark,
+            cleanup,
+            source);
   }
 
   /** Opens the log in the directory, which is created if missing. Recovers the log if necessary. */
@@ -210,6 +231,7 @@ public final class PartitionLog implements Closeable {
         status.damagedFrom(),
         segments.sealedBytes(),
         cleanup.rewrittenUpTo(),
+        cleanup.progress(),
         epochs.current(),
         producers,
         tail.recent(),
@@ -330,6 +352,25 @@ public final class PartitionLog implements Closeable {
   }
 
   /**
+   * Whether another log may have removed a tombstone or a marker that this one needs, and has not
+   * got. This log must then be emptied before it takes the other's batches.
+   */
+  public boolean isOutrunBy(CompactionProgress other, int leaderEpoch) {
+    return source.hasOutrun(other, leaderEpoch);
+  }
+
+  /** The next records will be this log's own, which no other log has compacted. */
+  public void endCopy() throws IOException {
+    source.end();
+  }
+
+  /** Like the next method, for batches that need no history. */
+  public AppendOutcome appendAsFollower(ByteBuffer records, int leaderEpoch, long nowMs)
+      throws IOException {
+    return appendAsFollower(records, CompactedHistory.NONE, leaderEpoch, nowMs);
+  }
+
+  /**
    * Appends batches of another log, with their offsets and epochs: the leader's, or the log that
    * this one is copied from. Batches below the log's end are skipped. There may be a gap before the
    * first, since compaction leaves gaps. All batches are rejected if one is damaged, overlaps the
@@ -340,7 +381,8 @@ public final class PartitionLog implements Closeable {
    *
    * @param leaderEpoch the other log's newest epoch at the time of the request
    */
-  public AppendOutcome appendAsFollower(ByteBuffer records, int leaderEpoch, long nowMs)
+  public AppendOutcome appendAsFollower(
+      ByteBuffer records, CompactedHistory history, int leaderEpoch, long nowMs)
       throws IOException {
     status.ensureOpen();
     long start = status.startOffset();
@@ -359,11 +401,15 @@ public final class PartitionLog implements Closeable {
       if (batch.baseOffset() < tail.stagedEnd()) {
         truncation.restartAt(batch.baseOffset());
       }
+      if (tail.stagedEnd() <= end) {
+        source.beforeAppend(history.progress(), leaderEpoch);
+      }
       stage(batches, records, nowMs);
     }
     if (start > status.startOffset()) {
       status.raiseStart(start);
     }
+    source.learn(history.epochs());
     return new AppendOutcome.Appended(end, tail.stagedEnd() - 1);
   }
 

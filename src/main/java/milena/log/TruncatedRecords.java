@@ -35,6 +35,8 @@ public final class TruncatedRecords {
     /** The partition has lost them, and may have acknowledged them. */
     ACKNOWLEDGED,
     UNKNOWN,
+    /** The leader has them too, unless compaction has removed them. */
+    COMPACTED,
     /** The partition has lost nothing, as far as any node knows. */
     UNCOMMITTED;
 

@@ -3,6 +3,7 @@ package milena.replication;
 import java.util.function.IntFunction;
 import milena.common.OffsetAndEpoch;
 import milena.common.OffsetRange;
+import milena.log.CompactedHistory;
 import milena.log.TieredHistory;
 
 /**
@@ -56,8 +57,29 @@ public final class FollowerState {
       boolean outOfRange,
       long tieredEnd,
       TieredHistory moved,
-      OffsetRange gap) {
-    /** The response for a topic without tiering. */
+      OffsetRange gap,
+      CompactedHistory compacted) {
+    /** The response for a log that was never compacted. */
+    public Response(
+        long highWatermark,
+        long logStart,
+        OffsetAndEpoch diverging,
+        boolean outOfRange,
+        long tieredEnd,
+        TieredHistory moved,
+        OffsetRange gap) {
+      this(
+          highWatermark,
+          logStart,
+          diverging,
+          outOfRange,
+          tieredEnd,
+          moved,
+          gap,
+          CompactedHistory.NONE);
+    }
+
+    /** The same for a topic without tiering. */
     public Response(
         long highWatermark, long logStart, OffsetAndEpoch diverging, boolean outOfRange) {
       this(highWatermark, logStart, diverging, outOfRange, -1, null, null);

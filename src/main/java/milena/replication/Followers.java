@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Tracks the progress of all followers in one leader epoch. The leader calls it after every fetch
@@ -127,20 +128,17 @@ final class Followers {
         && brokers.mayJoin(follower, progress.brokerEpoch());
   }
 
-  /**
-   * The lowest log start among the followers whose broker is alive; -1 if one has not reported it
-   * yet.
-   */
-  long lowestLogStart() {
-    return lowestLogStart(brokers::isAlive);
+  /** The lowest offset among the followers whose broker is alive; -1 while one is unknown. */
+  long lowest(ToLongFunction<FollowerProgress> offset) {
+    return lowest(offset, brokers::isAlive);
   }
 
-  /** Returns the lowest log start among the selected followers. */
-  long lowestLogStart(IntPredicate counts) {
+  /** The same among the selected followers. */
+  long lowest(ToLongFunction<FollowerProgress> offset, IntPredicate counts) {
     long low = Long.MAX_VALUE;
     for (Map.Entry<Integer, FollowerProgress> follower : followers.entrySet()) {
       if (counts.test(follower.getKey())) {
-        low = Math.min(low, follower.getValue().logStart());
+        low = Math.min(low, offset.applyAsLong(follower.getValue()));
       }
     }
     return low;

@@ -197,12 +197,18 @@ public final class LeaderState {
    * @param ownLogStart the leader's own log start
    */
   public long lowWatermark(long ownLogStart) {
-    return Math.min(ownLogStart, followers.lowestLogStart());
+    return Math.min(ownLogStart, followers.lowest(FollowerProgress::logStart));
   }
 
   /** The same among the ISR. */
   public long inSyncLogStart(long ownLogStart) {
-    return Math.min(ownLogStart, followers.lowestLogStart(inSync.maximal()::contains));
+    return Math.min(
+        ownLogStart, followers.lowest(FollowerProgress::logStart, inSync.maximal()::contains));
+  }
+
+  /** The smallest log end among the followers whose broker is alive; -1 while one is unknown. */
+  public long replicatedTo() {
+    return followers.lowest(FollowerProgress::end);
   }
 
   /**

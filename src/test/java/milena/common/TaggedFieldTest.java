@@ -19,6 +19,7 @@ public class TaggedFieldTest extends JUnitSuite {
             "Fetch TIERED_HISTORY 10001",
             "Fetch TIERED_GAP 10002",
             "Fetch DELIVERY_DELAY 10003",
+            "Fetch COMPACTED_HISTORY 10004",
             "ListOffsets CONSUMER_STATS 10000",
             "ListOffsets REMOTE_GAPS 10000",
             "ListOffsets WAITING_RECORDS 10001",

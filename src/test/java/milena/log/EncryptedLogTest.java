@@ -304,7 +304,10 @@ public class EncryptedLogTest extends JUnitSuite {
     topic.keys = KeyedLog.BOTH;
     putInNewSegment("f=1");
     topic.compact();
-    assertEquals(List.of("b=1", "c=2", "d=1", "e=1", "f=1"), topic.readAll());
+    assertEquals(List.of("b=1", "c=2", "a=null", "d=1", "e=1", "f=1"), topic.readAll());
+    putInNewSegment("g=1");
+    topic.compact();
+    assertEquals(List.of("b=1", "c=2", "d=1", "e=1", "f=1", "g=1"), topic.readAll());
   }
 
   private void putInNewSegment(String record) throws IOException {

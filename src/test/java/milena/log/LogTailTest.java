@@ -44,7 +44,14 @@ public class LogTailTest extends JUnitSuite {
     snapshots = new ProducerSnapshots(directory, List.of());
     tail =
         new LogTail(
-            new TopicPartition("t", 0), segments, epochs, new ProducerStates(), snapshots, 0, NOW);
+            new TopicPartition("t", 0),
+            segments,
+            epochs,
+            new ProducerStates(),
+            snapshots,
+            new CompactionCheckpoint(directory, false, 0),
+            0,
+            NOW);
   }
 
   @After

@@ -14,6 +14,7 @@ import milena.broker.reading.FetchIsolation;
 import milena.broker.reading.PartitionReader;
 import milena.common.OffsetAndEpoch;
 import milena.common.OffsetRange;
+import milena.log.CompactedHistory;
 import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.TieredHistory;
@@ -40,6 +41,8 @@ final class SimulatedFetcher {
 
   /** The request whose response is awaited; null for none. */
   private Request pending;
+
+  private int servedEpoch = -1;
 
   private Response lastResponse;
   private long retryAtMs;
@@ -195,6 +198,11 @@ final class SimulatedFetcher {
     PartitionView view = leader.view();
     long tieredEnd =
         world.has(TierBug.DELETE_UNCOPIED) ? view.highWatermark() : view.stored().verifiedEnd();
+    Position at = request.position();
+    LogSlice slice = view.log().read(at.offset(), Long.MAX_VALUE, world.fetchBytes, true);
+    slice.close(); // a file in memory stays readable
+    long historyFrom = at.leaderEpoch() == servedEpoch ? at.offset() : 0;
+    servedEpoch = at.leaderEpoch();
     Response response =
         new Response(
             view.highWatermark(),
@@ -203,10 +211,8 @@ final class SimulatedFetcher {
             false,
             tieredEnd,
             null,
-            view.stored().lastGap());
-    LogSlice slice =
-        view.log().read(request.position().offset(), Long.MAX_VALUE, world.fetchBytes, true);
-    slice.close(); // a file in memory stays readable
+            view.stored().lastGap(),
+            CompactedHistory.of(view.log(), historyFrom, slice.nextOffset()));
     world.happenings.in(
         slice.sizeInBytes() == 0 ? MAX_WAIT_MS : world.sendingMs(),
         leader.broker.alive(

@@ -21,7 +21,9 @@ import milena.broker.partition.ResponseMemory;
 import milena.common.Backoff;
 import milena.common.OffsetAndEpoch;
 import milena.common.OffsetRange;
+import milena.common.TaggedField;
 import milena.common.TopicIdPartition;
+import milena.log.CompactedHistory;
 import milena.log.TieredHistory;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.replication.FollowerState.Response;
@@ -296,6 +298,12 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
         data.divergingEpoch().endOffset() < 0
             ? null
             : new OffsetAndEpoch(data.divergingEpoch().endOffset(), data.divergingEpoch().epoch());
+    CompactedHistory compacted =
+        CompactedHistory.parse(TaggedField.COMPACTED_HISTORY.getLongs(data)).orElse(null);
+    if (compacted == null) {
+      onInvalidHistory(partition);
+      return;
+    }
     long tieredEnd = setup.hasStore() ? TierFields.tieredEnd(data) : -1;
     OffsetRange gap = setup.hasStore() ? TierFields.gap(data) : null;
     Response response =
@@ -306,7 +314,8 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             outOfRange,
             tieredEnd,
             null,
-            gap);
+            gap,
+            compacted);
     pass(partition, response, data, memory);
   }
 
@@ -319,10 +328,7 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
     }
     TieredHistory history = TieredHistory.parse(bytes).orElse(null);
     if (history == null) {
-      getContext()
-          .getLog()
-          .warn("Broker {} sent an invalid history of {}.", leader, partition.id());
-      partitions.pause(partition, System.nanoTime());
+      onInvalidHistory(partition);
       return;
     }
     Response response =
@@ -335,6 +341,11 @@ final class ReplicaFetcher extends AbstractBehavior<FetcherCommand> {
             history,
             TierFields.gap(data));
     pass(partition, response, data, memory);
+  }
+
+  private void onInvalidHistory(FetcherPartition partition) {
+    getContext().getLog().warn("Broker {} sent an invalid history of {}.", leader, partition.id());
+    partitions.pause(partition, System.nanoTime());
   }
 
   private void pass(

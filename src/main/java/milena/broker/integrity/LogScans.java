@@ -158,7 +158,7 @@ final class LogScans {
         && scan.startOffset == 0
         && !scan.sawInnerGap
         && !replica.isCompacted()
-        && !replica.directory().wasCompacted(replica.view().name())) {
+        && !replica.view().log().compaction().hasBegun()) {
       suspect(scan, scan.firstGap);
     }
   }

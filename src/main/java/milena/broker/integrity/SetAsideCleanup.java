@@ -119,6 +119,11 @@ final class SetAsideCleanup {
       return false; // the replica may not have truncated these records yet
     }
     PartitionView view = replica.view();
+    if (kept.standing() == Standing.COMPACTED) {
+      // They only insure against the leader's failure, and must not leave the new copy no room.
+      return directory.space().isShort()
+          || contents.get(kept).stream().allMatch(each -> each.lastOffset() < view.highWatermark());
+    }
     long startOffset = view.log().logStartOffset();
     List<StrayBatches> needed =
         contents.get(kept).stream()

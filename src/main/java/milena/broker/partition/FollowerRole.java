@@ -11,6 +11,7 @@ import milena.broker.partition.FetcherCommand.Unfollow;
 import milena.broker.partition.PartitionReplica.Fetched;
 import milena.broker.partition.PartitionReplica.StoreResponded;
 import milena.common.OffsetRange;
+import milena.log.CompactedHistory;
 import milena.log.PartitionLog;
 import milena.log.TieredHistory;
 import milena.log.disk.DiskSpace;
@@ -126,8 +127,7 @@ final class FollowerRole extends ReplicaRole {
   }
 
   boolean isCompacted() {
-    return log.get().config().compaction().enabled()
-        || handle.directory().wasCompacted(handle.name());
+    return log.get().config().compaction().enabled() || log.get().cleanup().progress().hasBegun();
   }
 
   private boolean isAdded() {
@@ -387,6 +387,11 @@ final class FollowerRole extends ReplicaRole {
     if (step instanceof StartBehind start && !isUncompared) {
       return startBehind(start.history(), response.tieredEnd());
     }
+    if (step == FollowerState.Take.RECORDS
+        && fetched.records().hasRemaining()
+        && open.isOutrunBy(response.compacted().progress(), state.leaderEpoch())) {
+      return refetch(fetched, nowMs);
+    }
     boolean isCompared =
         step == FollowerState.Take.RECORDS
             && !isUncompared
@@ -432,10 +437,24 @@ final class FollowerRole extends ReplicaRole {
         return false;
       }
       case FETCH_AGAIN -> isUncompared = false;
-      case TRUNCATE -> truncateTo(truncation.offset());
-      case RESTART -> restartAt(truncation.offset());
+      case TRUNCATE -> {
+        // Compaction may have removed earlier records in favor of the truncated ones.
+        boolean lacksRecords = truncation.offset() < log.get().cleanup().progress().compactedTo();
+        truncateTo(truncation.offset());
+        if (lacksRecords && !image.isCandidate(host.brokerId())) {
+          return refetch(fetched, nowMs);
+        }
+      }
+      case RESTART -> restartAt(truncation.offset(), leaders.fit());
     }
     return true;
+  }
+
+  private boolean refetch(Fetched fetched, long nowMs) throws IOException {
+    FollowerState.Response response = fetched.response();
+    long end = log.get().logEndOffset();
+    Leaders leaders = new Leaders(response.logStart(), response.highWatermark(), Fit.OUTRUN, end);
+    return match(leaders, fetched, nowMs);
   }
 
   private Leaders leadersLog(FollowerState.Step step, FollowerState.Response response) {
@@ -466,9 +485,16 @@ final class FollowerRole extends ReplicaRole {
     state.onTruncated(open.logEndOffset());
   }
 
-  private void restartAt(long offset) throws IOException {
+  private void restartAt(long offset, Fit fit) throws IOException {
     PartitionLog open = log.get();
-    if (open.logStartOffset() < open.logEndOffset()) {
+    if (fit == Fit.OUTRUN) {
+      LOG.info(
+          "Fetching all of {} again: after compaction, its leader, broker {}, can't continue it at"
+              + " offset {}.",
+          open.name(),
+          state.leader(),
+          open.logEndOffset());
+    } else if (open.logStartOffset() < open.logEndOffset()) {
       LOG.warn(
           "Deleting offsets {} to {} of {}: the log of its leader, broker {}, starts at {}.",
           open.logStartOffset(),
@@ -492,7 +518,9 @@ final class FollowerRole extends ReplicaRole {
       awaitSpace(fetched.response());
       return false;
     }
-    AppendOutcome outcome = open.appendAsFollower(fetched.records(), state.leaderEpoch(), nowMs);
+    CompactedHistory compacted = fetched.response().compacted();
+    AppendOutcome outcome =
+        open.appendAsFollower(fetched.records(), compacted, state.leaderEpoch(), nowMs);
     if (outcome instanceof AppendOutcome.Rejected rejected) {
       LOG.warn(
           "Refetching {}: broker {} sent unusable records: {}.",

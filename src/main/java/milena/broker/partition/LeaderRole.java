@@ -597,6 +597,11 @@ final class LeaderRole extends ReplicaRole {
   }
 
   @Override
+  long replicatedTo() {
+    return state.replicatedTo();
+  }
+
+  @Override
   void deleteRecords(DeleteRecords delete) throws IOException {
     write();
     deletions.begin(delete);

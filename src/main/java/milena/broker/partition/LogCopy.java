@@ -3,6 +3,7 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import milena.common.OffsetAndEpoch;
+import milena.log.CompactedHistory;
 import milena.log.LogSlice;
 import milena.log.LogView;
 import milena.log.PartitionLog;
@@ -62,10 +63,17 @@ final class LogCopy {
     }
     copy.raiseLogStart(source.logStartOffset());
     long end = source.logEndOffset();
+    int epoch = source.epochOfOffset(end - 1);
+    if (copy.isOutrunBy(source.compaction(), epoch)) {
+      copy.truncateFullyAndStartAt(source.logStartOffset());
+      return false;
+    }
     if (copy.logEndOffset() < end) {
       try (LogSlice slice = source.read(copy.logEndOffset(), end, STEP_BYTES, true)) {
         copiedBytes += slice.sizeInBytes();
-        append(read(slice), source.epochOfOffset(end - 1), nowMs);
+        CompactedHistory history =
+            CompactedHistory.of(source, copy.logEndOffset(), slice.nextOffset());
+        append(read(slice), history, epoch, nowMs);
       }
     }
     return copy.logEndOffset() >= end;
@@ -106,8 +114,9 @@ final class LogCopy {
     return bytes.flip();
   }
 
-  private void append(ByteBuffer records, int latestEpoch, long nowMs) throws IOException {
-    if (copy.appendAsFollower(records, latestEpoch, nowMs) instanceof Rejected rejected) {
+  private void append(ByteBuffer records, CompactedHistory history, int latestEpoch, long nowMs)
+      throws IOException {
+    if (copy.appendAsFollower(records, history, latestEpoch, nowMs) instanceof Rejected rejected) {
       throw new DamagedLogException(rejected.message());
     }
     copy.writeStaged();

@@ -384,7 +384,7 @@ public final class Replica {
       Optional<Confirmed> settings = confirmSettings();
       if (settings.isPresent() && !log.compaction().isRunning() && pendingDelete == null) {
         role.write();
-        started = log.compaction().start(role.confirmedHighWatermark(), settings.get());
+        started = log.compaction().start(role, settings.get());
       }
     } finally {
       if (!started) {
@@ -403,7 +403,7 @@ public final class Replica {
       role.publish();
     }
     boolean isAllowed = confirmSettings().isPresent();
-    log.compaction().continueIf(isAllowed);
+    log.compaction().continueIf(isAllowed, role);
     if (log.retention().awaitsCompaction()) {
       onRetention();
     }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.broker.logging.DecisionLog;
 import milena.broker.partition.NewestSettings.Confirmed;
+import milena.broker.partition.PartitionRegistry.Copy;
 import milena.broker.partition.PartitionReplica.Compacted;
 import milena.common.FileErrors;
 import milena.log.DeletedSegments;
@@ -44,6 +45,9 @@ final class ReplicaCompaction {
   /** Counts who holds the compaction's turn: this replica, and a running step. Null for none. */
   private AtomicInteger turnHolders;
 
+  /** The log's entry in the cleaner's checkpoint. */
+  private long notedEnd;
+
   private ReplacedSegments replaced = new ReplacedSegments();
 
   /** When the compaction began, and the size of the segments that it has replaced so far. */
@@ -65,13 +69,21 @@ final class ReplicaCompaction {
 
     if (opened != null) {
       handle.uncompactable = false;
+      notedEnd = opened.cleanup().cleanedUpTo();
     }
   }
 
-  /** Damaged records were truncated. Those that replace them may not be compacted yet. */
-  void onDamageTruncated() {
+  void onDamageTruncated() throws IOException {
     handle.uncompactable = false;
-    handle.directory().note(Checkpoint.CLEANED_UP_TO, log.name(), log.cleanup().cleanedUpTo());
+    lowerCheckpoint();
+  }
+
+  /** After a crash, the records that replace truncated ones must not count as compacted. */
+  void lowerCheckpoint() throws IOException {
+    if (log.cleanup().cleanedUpTo() < notedEnd) {
+      notedEnd = log.cleanup().cleanedUpTo();
+      handle.directory().lower(Checkpoint.CLEANED_UP_TO, log.name(), notedEnd);
+    }
   }
 
   boolean isRunning() {
@@ -79,13 +91,14 @@ final class ReplicaCompaction {
   }
 
   /** Starts a compaction while none is running; false when there is too little to gain. */
-  boolean start(long highWatermark, Confirmed settings) throws IOException {
+  boolean start(ReplicaRole role, Confirmed settings) throws IOException {
     if (handle.uncompactable) {
       return false;
     }
     host.compactions().began(host.nowMs());
     Optional<Compaction> plan =
-        log.cleanup().planCompaction(settings.asOfMs(), log.lastStableOffset(highWatermark));
+        log.cleanup()
+            .planCompaction(settings.asOfMs(), log.lastStableOffset(role.confirmedHighWatermark()));
 
     if (plan.isEmpty()) {
       return false;
@@ -95,12 +108,15 @@ final class ReplicaCompaction {
     compactionStartNanos = handle.replica().nanoTime();
     bytesBefore = 0;
     bytesAfter = 0;
-    startStep();
+    startStep(role);
     return true;
   }
 
-  private void startStep() {
+  private void startStep(ReplicaRole role) {
     Compaction running = compaction;
+    Copy moving = host.registry().copyOf(handle.id());
+    running.holdFor(
+        Math.min(role.replicatedTo(), moving == null ? Long.MAX_VALUE : moving.logEnd()));
     AtomicInteger holders = turnHolders;
     CompactionLimits limits = host.compactionLimits(running, handle);
     List<DeletedSegments> early = replaced.takeExcess(log.config().segments().bytes());
@@ -165,7 +181,8 @@ final class ReplicaCompaction {
       onCompactionFailed(done.failure());
       return false;
     }
-    handle.directory().note(Checkpoint.CLEANED_UP_TO, log.name(), log.cleanup().cleanedUpTo());
+    notedEnd = log.cleanup().cleanedUpTo();
+    handle.directory().note(Checkpoint.CLEANED_UP_TO, log.name(), notedEnd);
     if (!sources.isEmpty()) {
       Compaction.Group group = result.orElseThrow();
       bytesBefore += group.sources().stream().mapToLong(Segment::size).sum();
@@ -181,12 +198,12 @@ final class ReplicaCompaction {
    *
    * @param isAllowed whether records may still be deleted by the topic's settings
    */
-  void continueIf(boolean isAllowed) {
+  void continueIf(boolean isAllowed, ReplicaRole role) {
     if (compaction == null || compacting) {
       return;
     }
     if (!compaction.isFinished() && isAllowed && log.config().compaction().enabled()) {
-      startStep();
+      startStep(role);
       return;
     }
     boolean isWhole = compaction.isFinished() && !compaction.isCancelled();

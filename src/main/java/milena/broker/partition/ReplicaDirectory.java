@@ -423,11 +423,6 @@ public final class ReplicaDirectory {
     note(Checkpoint.HIGH_WATERMARK, name, source.highWatermark(name));
   }
 
-  /** Whether compaction has left gaps in the log, whatever the topic's settings say now. */
-  public boolean wasCompacted(TopicPartition name) {
-    return checkpoint(Checkpoint.CLEANED_UP_TO, name) > 0;
-  }
-
   /** Where the background scan of the log has got to; 0 unless it is in the middle of the log. */
   public long scanOffset(TopicPartition name) {
     return checkpoint(Checkpoint.SCAN_OFFSET, name);

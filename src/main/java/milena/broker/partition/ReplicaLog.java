@@ -196,7 +196,7 @@ final class ReplicaLog {
     vanishedUpTo = -1;
     isTruncating = false;
     recovery.onOpened();
-    note(Checkpoint.CLEANED_UP_TO, log.cleanup().cleanedUpTo());
+    directory.lower(Checkpoint.CLEANED_UP_TO, name, log.cleanup().cleanedUpTo());
     long known = Math.max(committedEnd, directory.highWatermark(name));
     committedEnd = Math.min(log.logEndOffset(), Math.max(log.localStartOffset(), known));
     // An error may have interrupted a truncation.
@@ -367,13 +367,14 @@ final class ReplicaLog {
   }
 
   /**
-   * Lowers the recovery point and the log start offset after a truncation. Must happen before new
-   * records are written there.
+   * Lowers the recovery point, the log start offset and the cleaner's offset after a truncation.
+   * Must happen before new records are written there.
    */
   void lowerCheckpoints() throws IOException {
     if (log.logStartOffset() < savingStart) {
       handle.directory().lower(Checkpoint.LOG_START, log.name(), log.logStartOffset());
     }
+    compaction.lowerCheckpoint();
     long safe = log.recoveryPoint();
     if (safe < handle.recoveryPoint) {
       handle.recoveryPoint = safe;

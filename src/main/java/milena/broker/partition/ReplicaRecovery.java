@@ -183,6 +183,7 @@ final class ReplicaRecovery {
         open.dropTornEnd(range.from(), host.nowMs());
       }
     }
+    open.endCopy();
     on(new ReplicaTransition.Leads());
     return true;
   }
@@ -280,6 +281,7 @@ final class ReplicaRecovery {
     switch (truncation.verdict()) {
       case DELETE -> {}
       case SET_ASIDE_AS_UNCOMMITTED -> setAside(from, Standing.UNCOMMITTED);
+      case SET_ASIDE_AS_COMPACTED -> setAside(from, Standing.COMPACTED);
       case SET_ASIDE -> setAside(from);
       case SET_ASIDE_AS_UNREPLICATED -> {
         Path kept = setAside(from, Standing.ACKNOWLEDGED).orElse(handle.directory().path());
@@ -298,8 +300,8 @@ final class ReplicaRecovery {
     }
     if (truncation.action() == Truncation.Action.LEAVE_ELR) {
       send(image, new LogEnd(-1, 0, LogEnd.Condition.SHORTENED, logEnd));
-    } else if (truncation.offset() < own.start()) {
-      saveHighWatermark(truncation.offset()); // it is at least the log start, whatever the verdict
+    } else if (truncation.offset() < own.start() || leaders.fit() == TruncationRules.Fit.OUTRUN) {
+      saveHighWatermark(truncation.offset()); // committed records go, whatever the verdict
     }
     return truncation;
   }

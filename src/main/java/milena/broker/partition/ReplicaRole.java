@@ -141,6 +141,11 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
     return List.of();
   }
 
+  /** The smallest log end among the followers whose broker is alive. */
+  long replicatedTo() {
+    return Long.MAX_VALUE;
+  }
+
   void onFollowerFetched(FollowerFetched fetched) {}
 
   void onInSyncResponded(InSyncResponded responded) {}

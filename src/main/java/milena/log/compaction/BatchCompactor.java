@@ -27,6 +27,7 @@ final class BatchCompactor implements AutoCloseable {
   private final long nowMs;
   private final long deleteRetentionMs;
   private final RecordCursor records = new RecordCursor();
+  private long removedTo;
 
   /**
    * @param lastOffsets by key, from batches below {@code endOffset}
@@ -50,14 +51,18 @@ final class BatchCompactor implements AutoCloseable {
   /**
    * The compacted batch; null if nothing of it stays.
    *
-   * @param keepsTombstones whether an earlier batch can't be read, and may have their keys
+   * @param mayExpire whether its tombstones or its marker go once their delete horizon has passed
    */
-  ByteBuffer compact(RecordBatch batch, boolean keepsTombstones) throws IOException {
+  ByteBuffer compact(RecordBatch batch, boolean mayExpire) throws IOException {
+    boolean hasExpired = mayExpire && batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
     boolean discardable;
     boolean discard;
     if (batch.isControl()) {
       discardable = transactions.isObsoleteMarker(batch, ControlRecord.of(batch));
-      discard = discardable && batch.hasDeleteHorizon() && batch.deleteHorizonMs() <= nowMs;
+      discard = discardable && hasExpired;
+      if (discard && batch.recordCount() > 0) {
+        removedTo = batch.nextOffset();
+      }
     } else {
       discardable = transactions.isAborted(batch);
       discard = discardable;
@@ -68,7 +73,7 @@ final class BatchCompactor implements AutoCloseable {
     boolean all = true;
     records.start(batch);
     for (int i = 0; !discard && records.next(); i++) {
-      if (batch.isControl() || outlives(batch, keepsTombstones)) {
+      if (batch.isControl() || outlives(hasExpired)) {
         kept.set(i);
         tombstones |= !records.hasValue();
       } else {
@@ -86,17 +91,23 @@ final class BatchCompactor implements AutoCloseable {
     return all && !stampHorizon ? batch.slice() : rebuilt(batch, kept, stampHorizon);
   }
 
-  private boolean outlives(RecordBatch batch, boolean keepsTombstones) {
+  /** The end of the last tombstone or marker that has expired; 0 if none has. */
+  long removedTo() {
+    return removedTo;
+  }
+
+  private boolean outlives(boolean hasExpired) {
     if (records.offset() >= endOffset) {
       return true;
     }
     if (!records.hasKey() || records.offset() < lastOffsets.get(records.key())) {
       return false;
     }
-    return records.hasValue()
-        || keepsTombstones
-        || !batch.hasDeleteHorizon()
-        || nowMs < batch.deleteHorizonMs();
+    if (records.hasValue() || !hasExpired) {
+      return true;
+    }
+    removedTo = records.offset() + 1;
+    return false;
   }
 
   private boolean isLastOfProducer(RecordBatch batch) {

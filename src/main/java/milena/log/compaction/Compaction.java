@@ -34,8 +34,12 @@ import org.apache.kafka.common.InvalidRecordException;
  * <p>The new segments are encrypted as the topic's setting says now, whatever the old ones were.
  */
 public final class Compaction {
-  /** Sealed segments and their compacted replacement. */
-  public record Group(List<Segment> sources, Segment compacted) {}
+  /**
+   * Sealed segments and their compacted replacement.
+   *
+   * @param removedTo the end of the last tombstone or marker that has expired; 0 if none has
+   */
+  public record Group(List<Segment> sources, Segment compacted, long removedTo) {}
 
   private final Path directory;
   private final LogConfig config;
@@ -45,6 +49,10 @@ public final class Compaction {
   private final List<Segment> segments;
 
   private final long dirtyFrom;
+
+  /** Earlier compactions have removed what the tombstones and markers below this offset void. */
+  private final long compactedTo;
+
   private final long upTo;
   private final Map<Long, BatchCompactor.LastOfProducer> producers;
   private final long nowMs;
@@ -65,6 +73,7 @@ public final class Compaction {
   /** The first batch that stays unread, because the erasure of its key may still be undone. */
   private long firstErased = Long.MAX_VALUE;
 
+  private boolean isHeld;
   private volatile boolean cancelled;
   private CompactionLimits limits;
 
@@ -77,6 +86,7 @@ public final class Compaction {
       LogCipher cipher,
       List<Segment> segments,
       long dirtyFrom,
+      long compactedTo,
       long upTo,
       Map<Long, BatchCompactor.LastOfProducer> producers,
       long nowMs) {
@@ -85,6 +95,7 @@ public final class Compaction {
     this.cipher = cipher;
     this.segments = segments;
     this.dirtyFrom = dirtyFrom;
+    this.compactedTo = compactedTo;
     this.upTo = upTo;
     this.keysEnd = upTo;
     this.producers = producers;
@@ -100,6 +111,7 @@ public final class Compaction {
       List<Segment> all,
       ProducerStates producers,
       long dirtyFrom,
+      long compactedTo,
       CompactionBacklog backlog,
       long nowMs)
       throws IOException {
@@ -115,7 +127,16 @@ public final class Compaction {
     }
     long upTo = all.get(backlog.cleanableCount()).baseOffset();
     return Optional.of(
-        new Compaction(directory, config, cipher, List.copyOf(all), dirtyFrom, upTo, lasts, nowMs));
+        new Compaction(
+            directory,
+            config,
+            cipher,
+            List.copyOf(all),
+            dirtyFrom,
+            compactedTo,
+            upTo,
+            lasts,
+            nowMs));
   }
 
   private static boolean endsEncrypted(List<Segment> all) throws IOException {
@@ -159,6 +180,15 @@ public final class Compaction {
   /** The part of {@link CompactionLimits#maxKeys} that it uses, after the first step. */
   public double bufferUtilization() {
     return lastOffsets.utilization();
+  }
+
+  /**
+   * Makes the next steps keep all tombstones and markers if a copy of the log still needs some.
+   *
+   * @param copiedTo the smallest end of the copies that are fetching this log
+   */
+  public void holdFor(long copiedTo) {
+    isHeld = copiedTo < compactedTo;
   }
 
   public void cancel() {
@@ -359,7 +389,7 @@ public final class Compaction {
           return null;
         }
       }
-      Group group = new Group(List.copyOf(sources), target.finish(sources));
+      Group group = new Group(List.copyOf(sources), target.finish(sources), compactor.removedTo());
       target = null;
       return group;
     } finally {
@@ -397,7 +427,10 @@ public final class Compaction {
   private ByteBuffer compact(RecordBatch stored, BatchCompactor compactor) throws IOException {
     RecordBatch plain = decrypt(stored);
     // The compactor must see every batch, or it would drop the markers of their transactions.
-    ByteBuffer kept = compactor.compact(plain, stored.baseOffset() > firstErased);
+    // An earlier batch that can't be read may have a tombstone's key.
+    boolean mayExpire =
+        !isHeld && stored.nextOffset() <= compactedTo && stored.baseOffset() <= firstErased;
+    ByteBuffer kept = compactor.compact(plain, mayExpire);
     if (stored.baseOffset() >= firstErased && cipher.isNewlyErased(stored, plain)) {
       return stored.slice();
     }

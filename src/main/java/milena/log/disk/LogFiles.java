@@ -37,6 +37,9 @@ public final class LogFiles {
   public static final String LEADER_EPOCHS = "leader-epoch-checkpoint";
   public static final String PARTITION_METADATA = "partition.metadata";
 
+  /** Says what compaction has removed. */
+  public static final String COMPACTION = "compaction-checkpoint";
+
   /** Says that the log begins in remote storage, below its first segment. */
   public static final String TIER_MARK = "tier-mark";
 

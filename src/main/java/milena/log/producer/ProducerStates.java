@@ -157,6 +157,10 @@ public final class ProducerStates {
   }
 
   /** First offset of the oldest open transaction; {@code orElse} if none is open. */
+  public boolean hasOpenTransaction() {
+    return !open.isEmpty();
+  }
+
   private long firstOpenOffset(long orElse) {
     return open.isEmpty() ? orElse : open.first();
   }

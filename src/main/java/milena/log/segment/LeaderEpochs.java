@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import milena.common.OffsetAndEpoch;
 import milena.log.disk.CheckpointLines;
@@ -42,6 +44,17 @@ public record LeaderEpochs(List<Start> starts) {
     kept.removeIf(start -> start.epoch() >= epoch || start.offset() >= startOffset);
     kept.add(new Start(epoch, startOffset));
     return new LeaderEpochs(kept);
+  }
+
+  /**
+   * Merges the epochs of two copies of one log. A copy that has learned its epochs from compacted
+   * batches lacks some, and begins others too late.
+   */
+  public LeaderEpochs completedBy(LeaderEpochs other) {
+    return ascending(
+        Stream.concat(starts.stream(), other.starts.stream())
+            .sorted(Comparator.comparingInt(Start::epoch).thenComparingLong(Start::offset))
+            .toList());
   }
 
   /** Removes the epochs that begin at {@code endOffset} or later. */
@@ -117,17 +130,24 @@ public record LeaderEpochs(List<Start> starts) {
 
   /** Parses a checkpoint's entries; an invalid one causes a runtime exception. */
   public static LeaderEpochs of(List<String[]> entries) {
-    List<Start> read = new ArrayList<>();
-    for (String[] fields : entries) {
-      Start next = new Start(Integer.parseInt(fields[0]), Long.parseLong(fields[1]));
-      Start last = read.isEmpty() ? new Start(-1, Long.MIN_VALUE) : read.get(read.size() - 1);
+    return ascending(
+        entries.stream()
+            .map(fields -> new Start(Integer.parseInt(fields[0]), Long.parseLong(fields[1])))
+            .toList());
+  }
+
+  /** Of two starts that contradict each other, the later one in the list stays. */
+  public static LeaderEpochs ascending(List<Start> starts) {
+    List<Start> kept = new ArrayList<>();
+    for (Start next : starts) {
+      Start last = kept.isEmpty() ? new Start(-1, Long.MIN_VALUE) : kept.get(kept.size() - 1);
       if (next.epoch() > last.epoch() && next.offset() > last.offset()) {
-        read.add(next);
+        kept.add(next);
       } else {
-        read = new ArrayList<>(new LeaderEpochs(read).with(next.epoch(), next.offset()).starts);
+        kept = new ArrayList<>(new LeaderEpochs(kept).with(next.epoch(), next.offset()).starts);
       }
     }
-    return new LeaderEpochs(read);
+    return new LeaderEpochs(kept);
   }
 
   /** The entries of a checkpoint. */

@@ -29,6 +29,8 @@ public record Truncation(Action action, long offset, Verdict verdict, long from)
     DELETE,
     /** Only a loss that nobody has noticed could have taken them from the leader after a commit. */
     SET_ASIDE_AS_UNCOMMITTED,
+    /** The leader has them too, unless compaction has removed them. */
+    SET_ASIDE_AS_COMPACTED,
     /** Nothing shows whether they were committed, or whether the leader has had them. */
     SET_ASIDE,
     /** This replica has acknowledged them with acks=1 as a leader. */

@@ -41,7 +41,9 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
   public enum Fit {
     AGREES,
     DIVERGES,
-    OUT_OF_RANGE
+    OUT_OF_RANGE,
+    /** The logs have one history, but compaction has removed from one what the other needs. */
+    OUTRUN
   }
 
   /**
@@ -66,6 +68,14 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
     boolean hasUncommitted = leaders.commonEnd > own.highWatermark;
     return switch (leaders.fit) {
       case OUT_OF_RANGE -> remove(Action.RESTART, leaders.start, own, leaders);
+      case OUTRUN ->
+          isCandidate
+              ? Truncation.ofNoRecords(Action.LEAVE_ELR, own.end)
+              : new Truncation(
+                  Action.RESTART,
+                  leaders.start,
+                  mayHaveLost(own.lastEpoch) ? Verdict.SET_ASIDE : Verdict.SET_ASIDE_AS_COMPACTED,
+                  own.start);
       case DIVERGES ->
           remove(
               Action.TRUNCATE,

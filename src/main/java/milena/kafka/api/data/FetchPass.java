@@ -21,7 +21,9 @@ import milena.common.Keyed;
 import milena.common.OffsetAndEpoch;
 import milena.common.OffsetRange;
 import milena.common.TaggedField;
+import milena.log.CompactedHistory;
 import milena.log.LogSlice;
+import milena.log.LogView;
 import milena.log.segment.MissingKeyException;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
@@ -48,6 +50,9 @@ final class FetchPass {
   /** A follower with this much to read is catching up, and is not delayed. */
   private static final int DELAYED_BYTES_MAX = 256 << 10;
 
+  /** A response has about this many leader epochs of offsets that the follower has already. */
+  private static final int EARLIER_EPOCHS_MAX = 10_000;
+
   /** A position at the end of the view that was read. */
   record Exhausted(FetchPosition position, PartitionHandle handle, PartitionView view) {}
 
@@ -71,6 +76,7 @@ final class FetchPass {
   private FetchableTopicResponse topicResponse;
   private final Map<String, Boolean> readable = new HashMap<>();
   private final FetchedRecords records;
+  private int earlierEpochs;
   private boolean mayBeDelayed;
   private boolean urgent; // the client needs this response without waiting
   private int existing; // positions whose partitions exist
@@ -467,11 +473,32 @@ final class FetchPass {
         } else {
           TierFields.putGap(data, tieredEnd, gap);
         }
+        if (params.client().isFollower() && each.records != null) {
+          putCompactedHistory(each);
+        }
         each.position.sent(data.highWatermark(), data.logStartOffset(), tieredEnd, gap);
       }
       if (data.errorCode() != Errors.NONE.code() || FetchResponse.isDivergingEpoch(data)) {
         each.position.sentError();
       }
+    }
+  }
+
+  /**
+   * A follower gets the epochs of the earlier offsets, too, once in each leader epoch. It may have
+   * rebuilt its own from compacted batches.
+   */
+  private void putCompactedHistory(Listed partition) {
+    LogView log = partition.reader.view().log();
+    if (!log.compaction().hasBegun()) {
+      return;
+    }
+    boolean isWhole = earlierEpochs < EARLIER_EPOCHS_MAX && partition.position.takeFirstOfEpoch();
+    long from = isWhole ? 0 : partition.position.fetchOffset();
+    CompactedHistory history = CompactedHistory.of(log, from, partition.records.nextOffset());
+    if (history != CompactedHistory.NONE) {
+      TaggedField.COMPACTED_HISTORY.putLongs(partition.data, history.toLongs());
+      earlierEpochs += isWhole ? history.epochs().starts().size() : 0;
     }
   }
 

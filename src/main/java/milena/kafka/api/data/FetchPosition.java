@@ -45,6 +45,7 @@ final class FetchPosition {
   private long sentTieredEnd = -1;
   private OffsetRange sentGap;
   private boolean wasTiered;
+  private int knownLeaderEpoch = -1;
 
   FetchPosition(Key key, FetchPartition wanted) {
     this.key = key;
@@ -129,6 +130,13 @@ final class FetchPosition {
     sentTieredEnd = tieredEnd;
     sentGap = gap;
     wasTiered |= tieredEnd >= 0 || gap != null;
+  }
+
+  /** Returns true once in each leader epoch. */
+  boolean takeFirstOfEpoch() {
+    boolean isFirst = knownLeaderEpoch != currentLeaderEpoch;
+    knownLeaderEpoch = currentLeaderEpoch;
+    return isFirst;
   }
 
   /** After an error or a divergence, the next response lists the partition in any case. */
