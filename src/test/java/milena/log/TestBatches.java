@@ -69,7 +69,7 @@ public final class TestBatches {
   }
 
   /** A batch of an idempotent producer. */
-  static ByteBuffer of(long producerId, int epoch, int sequence, String... values) {
+  public static ByteBuffer of(long producerId, int epoch, int sequence, String... values) {
     return of(producerId, epoch, sequence, false, values);
   }
 

@@ -276,6 +276,14 @@ final class ReplicaDriver {
 
   void produce(ByteBuffer batch, boolean all, Consumer<Errors> reply) {
     if (running == null) {
+      if (broker.isUp()) {
+        broker
+            .process()
+            .host
+            .registry()
+            .rejectedFirstBatches()
+            .add(name(), batch, broker.nowMs() * 1_000_000);
+      }
       reply.accept(Errors.NOT_LEADER_OR_FOLLOWER);
       return;
     }

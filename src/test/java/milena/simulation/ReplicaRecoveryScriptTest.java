@@ -290,6 +290,27 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     assertEquals(Errors.NONE, cluster.writeIdempotently(7, 100));
   }
 
+  /** As after its topic was recreated. KafkaJS loses records if such a batch is rejected. */
+  @Test
+  public void aNewReplicaAcceptsAProducerThatContinues() {
+    cluster.create(1, Map.of());
+    cluster.write(1);
+    cluster.deleteRecordsBefore(1);
+    assertEquals(Errors.NONE, cluster.writeIdempotently(7, 100));
+  }
+
+  @Test
+  public void aRejectedFirstBatchDelaysNoOtherProducer() {
+    cluster.create(2, Map.of());
+    cluster.write(1);
+    cluster.deleteRecordsBefore(1);
+    cluster.awaitUpkeep();
+    cluster.shutDown(1);
+    assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, cluster.writeIdempotentlyTo(2, 7, 0));
+    cluster.awaitLeader(2);
+    assertEquals(Errors.NONE, cluster.writeIdempotently(8, 100));
+  }
+
   @Test
   public void aSecondBatchIsRejectedAfterTooFewReplicasHaveFailedTheFirst() {
     cluster.create(2, Map.of("min.insync.replicas", "2"));

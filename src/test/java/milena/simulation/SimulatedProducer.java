@@ -134,7 +134,7 @@ final class SimulatedProducer {
     long nowMs = world.nowMs();
     long delayMs = 1 + world.random().nextInt(10);
     if (batches.get(0).sequence == 0) {
-      // A leader guards first batches for a second of its clock, which runs fast in some worlds.
+      // A leader guards first batches for seconds of its clock, which runs fast in some worlds.
       delayMs = Math.min(delayMs, batch.to.worldMs(400));
     }
     lastArrivalMs = Math.max(lastArrivalMs, nowMs + delayMs);

@@ -281,7 +281,7 @@ final class LeaderRole extends ReplicaRole {
       log.recovery()
           .onReplacedEarly(new OffsetAndEpoch(handover.acknowledgedEnd(), state.leaderEpoch()));
     }
-    pending.forEachStaged(lost -> handle.onRejected(lost.records()));
+    pending.forEachStaged(this::noteTransientRejection);
     pending.resign(error);
     deletions.resign(error);
     tier.resign();
@@ -416,7 +416,9 @@ final class LeaderRole extends ReplicaRole {
 
   private boolean mayHaveOvertaken(ByteBuffer records, AppendOrigin origin) {
     return origin instanceof AppendOrigin.Client
-        && handle.overtaking.isOpen(handle.replica().nanoTime())
+        && host.registry()
+            .rejectedFirstBatches()
+            .hasProducerOf(handle.id(), handle.name().topic(), records, handle.replica().nanoTime())
         && log.get().acceptsWithoutStart(records, origin);
   }
 
@@ -638,7 +640,7 @@ final class LeaderRole extends ReplicaRole {
       Append append, Errors error, String message, List<InvalidRecord> recordErrors) {
     counter.rejected(error, append.records().remaining());
     if (error.exception() instanceof RetriableException) {
-      handle.onRejected(append.records());
+      noteTransientRejection(append);
     }
     if (error != Errors.NOT_LEADER_OR_FOLLOWER) {
       DecisionLog.REJECTED_RECORDS.log(

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import milena.common.TopicIdPartition;
 import milena.metrics.ReplicaCounter;
@@ -20,9 +19,6 @@ public interface PartitionHandle {
   default void onFollowerFetched(PartitionReplica.FollowerFetched fetched) {
     replica().tell(fetched);
   }
-
-  /** Tells this replica of records that were rejected for a transient reason; any thread. */
-  default void onRejected(ByteBuffer records) {}
 
   /** The newest published view; never null. */
   PartitionView view();

@@ -17,6 +17,7 @@ public final class PartitionRegistry {
   private final ConcurrentHashMap<TopicIdPartition, Copy> copies = new ConcurrentHashMap<>();
   private final CopyOnWriteArrayList<Consumer<PartitionHandle>> arrivals =
       new CopyOnWriteArrayList<>();
+  private final RejectedFirstBatches rejectedFirstBatches = new RejectedFirstBatches();
   private volatile Optional<TierCache> cache = Optional.empty();
 
   /**
@@ -29,6 +30,10 @@ public final class PartitionRegistry {
 
   Optional<TierCache> cache() {
     return cache;
+  }
+
+  public RejectedFirstBatches rejectedFirstBatches() {
+    return rejectedFirstBatches;
   }
 
   /** The replica's handle; null when this node doesn't have it (yet). */

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +56,6 @@ final class ReplicaHandle implements PartitionHandle {
   private volatile ReplicaDirectory directory;
   private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet(1);
   private volatile PartitionView view;
-
-  final OvertakingWindow overtaking;
 
   /** When this replica last became the leader. */
   volatile long electedNanos;
@@ -131,7 +128,6 @@ final class ReplicaHandle implements PartitionHandle {
     this.id = id;
     this.replica = replica;
     this.host = host;
-    this.overtaking = new OvertakingWindow(replica.nanoTime());
     this.nextReadErrorNanos = new AtomicLong(replica.nanoTime());
   }
 
@@ -194,11 +190,6 @@ final class ReplicaHandle implements PartitionHandle {
   @Override
   public boolean hasBacklog() {
     return view().leading() && handover.hasBacklog(view().leaderEpoch());
-  }
-
-  @Override
-  public void onRejected(ByteBuffer records) {
-    overtaking.onRejected(records, replica.nanoTime());
   }
 
   @Override

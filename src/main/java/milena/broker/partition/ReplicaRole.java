@@ -106,8 +106,14 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   /** Validates and stages an append; a rejection is sent at once. */
   void append(Append append) throws IOException {
-    handle.onRejected(append.records());
+    noteTransientRejection(append);
     append.reject(whyNotLeading());
+  }
+
+  final void noteTransientRejection(Append append) {
+    host.registry()
+        .rejectedFirstBatches()
+        .add(handle.id(), append.records(), handle.replica().nanoTime());
   }
 
   /** Raises the log start; responds once it is saved here and all live replicas have reached it. */

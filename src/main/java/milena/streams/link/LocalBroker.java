@@ -121,6 +121,7 @@ public record LocalBroker(
   private CompletionStage<WriteResponse> append(WriteRequest request, ByteBuffer batch) {
     PartitionHandle handle = registry.find(request.partition());
     if (handle == null) {
+      registry.rejectedFirstBatches().add(request.partition(), batch, System.nanoTime());
       return done(WriteResponse.rejected(Errors.NOT_LEADER_OR_FOLLOWER));
     }
     if (Topic.isInternal(handle.view().name().topic())) {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
-import milena.broker.partition.PartitionHandle;
 import milena.common.TopicIdPartition;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.ConnectionClosing;
@@ -75,7 +74,7 @@ final class RejectedWrites {
       if (error != Errors.NONE) {
         for (PartitionProduceData write : data.partitionData()) {
           rejections.add(new WriteRejection(data, topic, write.index(), error));
-          tellReplica(broker, topic, write);
+          rememberFirstBatch(broker, topic, write);
         }
         data.setPartitionData(List.of());
       }
@@ -84,15 +83,15 @@ final class RejectedWrites {
   }
 
   /** The replica keeps a new producer's next batches from overtaking the rejected one. */
-  private static void tellReplica(
+  private static void rememberFirstBatch(
       BrokerParts broker, TopicImage topic, PartitionProduceData write) {
     if (topic.partition(write.index()) != null
         && write.records() instanceof MemoryRecords records) {
-      PartitionHandle replica =
-          broker.registry().find(new TopicIdPartition(topic.id(), write.index()));
-      if (replica != null) {
-        replica.onRejected(records.buffer());
-      }
+      broker
+          .registry()
+          .rejectedFirstBatches()
+          .add(
+              new TopicIdPartition(topic.id(), write.index()), records.buffer(), System.nanoTime());
     }
   }
 

@@ -12,6 +12,7 @@ import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
 import milena.metadata.TopicImage;
 import milena.record.BatchValidator.InvalidRecord;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
@@ -115,12 +116,22 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
   final class Part implements AppendListener {
     private final PartitionProduceResponse reply;
 
+    /** Runs before the part fails with a retriable error; mostly null. */
+    Runnable onRetriable;
+
     private Part(PartitionProduceResponse response) {
       this.reply = response;
     }
 
     void rejected(Errors error) {
       reply.setErrorCode(error.code());
+      done(error);
+    }
+
+    private void done(Errors error) {
+      if (onRetriable != null && error.exception() instanceof RetriableException) {
+        onRetriable.run();
+      }
       oneDone(error);
     }
 
@@ -145,7 +156,7 @@ final class ProduceCall extends CompletableFuture<ProduceResponseData> {
                     .setBatchIndex(error.index())
                     .setBatchIndexErrorMessage(error.message()));
       }
-      oneDone(result.error());
+      done(result.error());
     }
   }
 }

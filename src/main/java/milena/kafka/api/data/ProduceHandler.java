@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import milena.broker.partition.PartitionHandle;
 import milena.broker.partition.PartitionReplica.Append;
+import milena.broker.partition.RejectedFirstBatches;
 import milena.common.config.BrokerConfig;
 import milena.kafka.api.ApiHandler;
 import milena.kafka.api.RequestContext;
@@ -16,6 +17,7 @@ import milena.metadata.TopicImage;
 import milena.record.AppendOrigin;
 import milena.record.RecordBatch;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -78,6 +80,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         int index = partition.index();
         ProduceCall.Part part = call.part(topicResponse, index);
         ByteBuffer records = buffer(partition);
+        part.onRetriable = rememberingFirstBatch(data, topic, index, records);
         PartitionHandle handle = partitions.find(topic, index);
         Errors error =
             rejection != Errors.NONE
@@ -119,6 +122,22 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     boolean awaitsFollowers = request.acks() < 0 && partition != null && partition.isr().size() > 1;
     return TimeUnit.MILLISECONDS.toNanos(
         Math.max(request.timeoutMs(), awaitsFollowers ? 0 : LocalPartitions.LEADER_TIMEOUT_MS));
+  }
+
+  /** A first batch may be rejected on its way to the replica. Returns null for other batches. */
+  private Runnable rememberingFirstBatch(
+      TopicProduceData data, TopicImage topic, int partition, ByteBuffer records) {
+    long producerId = RejectedFirstBatches.producerOfFirst(records);
+    if (producerId == RejectedFirstBatches.NO_PRODUCER) {
+      return null;
+    }
+    Uuid id = topic == null ? data.topicId() : topic.id();
+    Object known = id.equals(Uuid.ZERO_UUID) ? data.name() : id;
+    return () ->
+        partitions
+            .registry()
+            .rejectedFirstBatches()
+            .add(known, partition, producerId, System.nanoTime());
   }
 
   /**

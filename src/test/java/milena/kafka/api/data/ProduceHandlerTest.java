@@ -15,10 +15,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import milena.broker.partition.FilePartition;
 import milena.broker.partition.PartitionReplica.Append;
 import milena.broker.partition.PartitionReplica.AppendResult;
+import milena.common.TopicIdPartition;
 import milena.kafka.api.ConnectionClosing;
 import milena.kafka.api.RequestBody;
 import milena.kafka.api.RequestContext;
 import milena.kafka.api.RequestContexts;
+import milena.log.TestBatches;
 import milena.metadata.PartitionImage;
 import milena.metadata.PartitionImage.Reassignment;
 import milena.metadata.TopicEvent;
@@ -66,6 +68,39 @@ public class ProduceHandlerTest extends JUnitSuite {
   public void close() {
     loop.finish();
     topics.close();
+  }
+
+  /** The next batch may arrive when the replica exists, and must not overtake this one. */
+  @Test
+  public void aFirstBatchThatNoReplicaHasSeenIsRemembered() {
+    TopicProduceData withoutReplica = topic("t", 2);
+    TopicProduceData unknown = topic("new", 2);
+    for (TopicProduceData data : List.of(withoutReplica, unknown)) {
+      data.partitionData()
+          .get(0)
+          .setRecords(MemoryRecords.readableRecords(TestBatches.of(7, 0, 0, "a")));
+      assertTrue(produce(12, (short) -1, data).isDone());
+    }
+    topics.topic("new", 3);
+
+    for (String name : List.of("t", "new")) {
+      assertTrue(isRemembered(name, 2, 7, 0));
+      assertFalse("another producer", isRemembered(name, 2, 8, 0));
+      assertFalse("another partition", isRemembered(name, 1, 7, 0));
+      assertFalse("much later", isRemembered(name, 2, 7, 60));
+    }
+  }
+
+  private boolean isRemembered(String topic, int partition, long producerId, int secondsLater) {
+    return topics
+        .partitions()
+        .registry()
+        .rejectedFirstBatches()
+        .hasProducerOf(
+            new TopicIdPartition(topics.id(topic), partition),
+            topic,
+            TestBatches.of(producerId, 0, 1, "b"),
+            System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsLater));
   }
 
   @Test
