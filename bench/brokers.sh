@@ -23,6 +23,7 @@ write_settings() { # SYSTEM NODE
     "log.dirs=$work/data-$1/$2" "num.partitions=$partitions" default.replication.factor=3 \
     min.insync.replicas=2 broker.session.timeout.ms=9000 log.cleaner.dedupe.buffer.size=8388608 \
     >"$work/$1-$2.properties"
+  [ "$1" = kafka ] || echo broker.heartbeat.interval.ms=1500 >>"$work/$1-$2.properties"
 }
 
 format() { # NODE: formatting a Kafka broker writes only this file, and would take a JVM

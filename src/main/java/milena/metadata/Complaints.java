@@ -47,7 +47,7 @@ public record Complaints(
   }
 
   /** How long stalls may take in all, within twice that time, before a broker is degraded. */
-  public static long unitMs(long sessionMs) {
-    return Math.max(sessionMs, UNIT_MIN_MS);
+  public static long unitMs(long detectionMs) {
+    return Math.max(detectionMs, UNIT_MIN_MS);
   }
 }

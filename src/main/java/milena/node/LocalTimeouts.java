@@ -17,6 +17,10 @@ public record LocalTimeouts(boolean isOverloaded) {
   /** A longer time between two readings of the clock means that the thread had no core. */
   private static final long GAP_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
+  /** For tests, which wait for the fencing of each node that they pause or cut off. */
+  public static final Map<String, String> SHORT_SESSION =
+      Map.of("broker.session.timeout.ms", "3000");
+
   private static final String ELECTION = "controller.quorum.election.timeout.ms";
 
   /** The nodes' own starts compete for the cores, and a build may get busy later. */
@@ -26,7 +30,7 @@ public record LocalTimeouts(boolean isOverloaded) {
       Map.ofEntries(
           Map.entry(ELECTION, "5000"),
           Map.entry("controller.quorum.request.timeout.ms", "10000"),
-          Map.entry("broker.session.timeout.ms", "9000"),
+          Map.entry("broker.heartbeat.interval.ms", "1500"),
           Map.entry("milena.akka.cluster.failure-detector.acceptable-heartbeat-pause", "15s"));
 
   /** Measures how much of a core this thread gets. The load average lags, and Windows has none. */

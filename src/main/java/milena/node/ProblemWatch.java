@@ -211,7 +211,7 @@ final class ProblemWatch {
   }
 
   private void checkStalls(ClusterImage image, int leader) {
-    long unitMs = Complaints.unitMs(core.config().liveness().sessionMs());
+    long unitMs = Complaints.unitMs(core.config().liveness().detectionMs());
     List<Stall> stalls =
         broker.map(parts -> parts.registration().stalls().within(2 * unitMs)).orElse(List.of());
     degradations.check(image, stalls, unitMs);

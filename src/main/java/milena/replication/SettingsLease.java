@@ -105,8 +105,12 @@ public final class SettingsLease {
    * Whether the renewals have stopped, so that the broker may have missed changes of leadership.
    */
   public boolean hasLapsed(long nowMs) {
+    return isUnrenewedFor(durationMs, nowMs);
+  }
+
+  public boolean isUnrenewedFor(long ms, long nowMs) {
     long renewed = renewedMs;
-    return renewed != NEVER && nowMs - renewed > durationMs;
+    return renewed != NEVER && nowMs - renewed > ms;
   }
 
   /**

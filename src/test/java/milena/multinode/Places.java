@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import milena.node.LocalTimeouts;
 import milena.node.MilenaNode;
 import milena.testkit.Standstill;
 
@@ -52,6 +53,7 @@ final class Places {
             .config("min.insync.replicas", "2")
             .config("offsets.topic.num.partitions", "1")
             .config("offsets.topic.replication.factor", "3");
+    LocalTimeouts.SHORT_SESSION.forEach(builder::config);
     Standstill.SETTINGS.forEach(builder::config);
     return builder.start();
   }

@@ -40,6 +40,7 @@ public class ControlPlaneCostIT extends JUnitSuite {
               .controllers(1)
               .brokers(brokers)
               .config("broker.session.timeout.ms", "9000")
+              .config("broker.heartbeat.interval.ms", "1500")
               .start()) {
         List<Integer> third = IntStream.rangeClosed(2, 1 + brokers / 3).boxed().toList();
         List<Integer> next = third.stream().map(id -> id + third.size()).toList();

@@ -434,6 +434,7 @@ public class MetadataRollbackIT extends JUnitSuite {
       listeners.put("controller", "CONTROLLER://" + address(id + 3));
     }
     MilenaNode.Builder builder = MilenaNode.builder();
+    LocalTimeouts.SHORT_SESSION.forEach(builder::config);
     settings.forEach(builder::config);
     return builder
         .config("node.id", "" + id)

@@ -30,6 +30,7 @@ public class RefusedPortIT extends JUnitSuite {
     Map<String, String> settings = new HashMap<>();
     settings.put("controller.quorum.voters", "1@" + nodes.controller(1));
     settings.put("broker.session.timeout.ms", "6000");
+    settings.put("broker.heartbeat.interval.ms", "1000");
     nodes.configure(1, "controller", settings);
     settings.put("advertised.listeners", "PLAINTEXT://127.0.0.2:" + kafkaPort);
     settings.put("milena.remote.port", "" + port);

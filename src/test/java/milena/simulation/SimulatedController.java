@@ -92,8 +92,8 @@ final class SimulatedController {
     this.reassignments = new Reassignments(rules);
     this.recovery = new RecoveryDecisions(rules);
     this.elections = new ElectionDecisions(rules);
-    this.sessions = new BrokerSessions(SESSION_MS, clock.nowMs(), -1);
-    this.logEndWaits = new LogEndWaits(SESSION_MS, clock::nowMs);
+    this.sessions = new BrokerSessions(SESSION_MS, SESSION_MS, clock.nowMs(), -1);
+    this.logEndWaits = new LogEndWaits(SESSION_MS, SESSION_MS, clock::nowMs);
     // The first controller's place is the id that stands for no peer.
     this.diagnosis = new Diagnosis(Network.controller(voter) - 1, world.patience.stallMs());
     this.degradations = new DegradationDecisions(rules, 3 * world.patience.stallMs());

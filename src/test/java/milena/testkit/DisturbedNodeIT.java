@@ -61,6 +61,7 @@ public class DisturbedNodeIT extends JUnitSuite {
                 .nodes(3)
                 .config("min.insync.replicas", "2")
                 .config("broker.session.timeout.ms", "" + SESSION_MS)
+                .config("broker.heartbeat.interval.ms", "" + SESSION_MS / 6)
                 .config("milena.akka.cluster.failure-detector.acceptable-heartbeat-pause", "1h")
                 .start();
         Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {

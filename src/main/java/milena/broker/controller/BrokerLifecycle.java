@@ -24,6 +24,7 @@ import milena.common.OutageLog;
 import milena.common.Outcome;
 import milena.common.Seconds;
 import milena.common.StallTimer;
+import milena.common.config.BrokerConfig.Liveness;
 import milena.metadata.BrokerIdentity;
 import milena.metadata.BrokerImage.Endpoint;
 import milena.metadata.ClusterImage;
@@ -46,15 +47,14 @@ import org.apache.kafka.common.protocol.Errors;
  * </pre>
  *
  * A registered broker sends one heartbeat at a time: after the interval, or sooner while it waits
- * to be unfenced, hands over leadership or stops. After a session without a response it considers
- * itself fenced, as the controller does; a stopping broker stops. The session is the controller's,
- * whatever this node's settings say.
+ * to be unfenced, hands over leadership or stops. After a detection interval without a response it
+ * considers itself fenced; a stopping broker stops. The interval is the controller's, whatever this
+ * node's settings say.
  */
 public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Command> {
   private static final Backoff RETRY_MS = new Backoff(100, 1_000);
   private static final Backoff HURRY_MS = new Backoff(10, 200);
-  private static final int HEARTBEATS_PER_SESSION = 6;
-  private static final int HEARTBEATS_PER_SESSION_MIN = 4;
+  private static final int HEARTBEATS_PER_DETECTION_MIN = 4;
   private static final long FROZEN_MIN_MS = 9_000;
 
   public sealed interface Command {}
@@ -68,7 +68,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /** Advertises these listeners from now on. */
   public record Advertise(Map<String, Endpoint> listeners) implements Command {}
 
-  /** Another node has become the controller, whose session may be shorter. */
+  /** Another node has become the controller, whose detection interval may be shorter. */
   public enum ControllerChanged implements Command {
     INSTANCE
   }
@@ -85,7 +85,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private enum Due implements Command {
     NEXT,
     ANSWER_OVERDUE,
-    SESSION_OVER,
+    CONTROLLER_SILENT,
     RELEASE_OVERDUE,
     STOP_OVERDUE
   }
@@ -99,11 +99,11 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /**
    * Intervals and timeouts.
    *
-   * @param heartbeat empty for an interval that suits the session
-   * @param session applies until the controller reports its own
+   * @param heartbeat empty for an interval that suits the detection interval
+   * @param detection applies until the controller reports its own
    * @param stop the timeout for handing over leadership
    */
-  public record Timing(Optional<Duration> heartbeat, Duration session, Duration stop) {}
+  public record Timing(Optional<Duration> heartbeat, Duration detection, Duration stop) {}
 
   private final TimerScheduler<Command> timers;
   private final Setup setup;
@@ -119,7 +119,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private Phase phase = Phase.REGISTERING;
   private Outcome lastOutcome = Outcome.SUCCESS;
   private ActorRef<Done> stopReplyTo;
-  private Duration session;
+  private Duration detection;
 
   /** The last pause that was shorter than the interval; 0 after a regular one. */
   private long pauseMs;
@@ -151,7 +151,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     this.setup = setup;
     this.identity = setup.identity;
     this.timer = setup.state.stalls().forTimer();
-    this.session = setup.timing.session();
+    this.detection = setup.timing.detection();
     this.registerReplies = context.messageAdapter(Registered.class, RegisterResponse::new);
     this.heartbeatReplies = context.messageAdapter(HeartbeatReply.class, HeartbeatResponse::new);
     send();
@@ -174,7 +174,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   /** Sends a registration or a heartbeat. */
   private void send() {
     timers.cancel(Due.NEXT);
-    schedule(Due.ANSWER_OVERDUE, session.dividedBy(2));
+    schedule(Due.ANSWER_OVERDUE, detection.dividedBy(2));
     if (phase == Phase.REGISTERING || phase == Phase.REGISTERED && listenersChanged) {
       setup.controller.tell(
           new RegisterBroker(
@@ -217,7 +217,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   }
 
   private Complaints complaints() {
-    long unitMs = Complaints.unitMs(session.toMillis());
+    long unitMs = Complaints.unitMs(detection.toMillis());
     Complaints complaints = setup.state.stalls().complaints(setup.fullDirectories.get(), unitMs);
     return complaints.equals(Complaints.NONE) ? null : complaints;
   }
@@ -240,9 +240,10 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   }
 
   private long intervalMs() {
-    Duration wanted = setup.timing.heartbeat().orElse(session.dividedBy(HEARTBEATS_PER_SESSION));
+    Duration wanted =
+        setup.timing.heartbeat().orElse(detection.dividedBy(Liveness.HEARTBEATS_PER_DETECTION));
     return Math.max(
-        1, Math.min(wanted.toMillis(), session.toMillis() / HEARTBEATS_PER_SESSION_MIN));
+        1, Math.min(wanted.toMillis(), detection.toMillis() / HEARTBEATS_PER_DETECTION_MIN));
   }
 
   private Behavior<Command> onControllerChanged() {
@@ -289,7 +290,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     }
     report("send a heartbeat", response.outcome());
     if (response.sessionMs() > 0) {
-      session = Duration.ofMillis(response.sessionMs());
+      detection = Duration.ofMillis(response.sessionMs());
     }
     renewLease(response);
     Errors error = response.outcome().toError();
@@ -300,7 +301,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
       sendSoon(RETRY_MS);
       return this;
     }
-    timers.startSingleTimer(Due.SESSION_OVER, session);
+    timers.startSingleTimer(Due.CONTROLLER_SILENT, detection);
     setup.state.controllerSilent(false);
     if (phase == Phase.STOPPING) {
       if (response.mayShutDown()) {
@@ -334,7 +335,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     long applied = setup.images.current().lastSequence();
     long stalledMs =
         metadataStall.stalledMs(applied, controllerSequence, System.nanoTime() / 1_000_000);
-    boolean isFrozen = stalledMs >= Math.max(FROZEN_MIN_MS, session.toMillis());
+    boolean isFrozen = stalledMs >= Math.max(FROZEN_MIN_MS, detection.toMillis());
     if (isFrozen && !isMetadataFrozen) {
       getContext()
           .getLog()
@@ -348,7 +349,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private void renewLease(HeartbeatReply response) {
     if (response.outcome().ok() && pendingSinceMs >= 0) {
       ClusterImage image = setup.images.current();
-      long leaseMs = session.toMillis();
+      long leaseMs = detection.toMillis();
       SettingsLease lease = setup.state.lease();
       lease.verifyClock(pendingSinceMs, response.clusterTimeMs());
       lease.onHeartbeat(pendingSinceMs, response.sequence(), image.lastSequence(), leaseMs);
@@ -370,7 +371,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
   private Behavior<Command> onDue(Due what) {
     switch (what) {
       case NEXT, ANSWER_OVERDUE, RELEASE_OVERDUE -> send();
-      case SESSION_OVER -> {
+      case CONTROLLER_SILENT -> {
         if (phase == Phase.STOPPING) {
           setup.outages.log(getContext().getLog(), "Shutting down: the controller doesn't respond");
           return stopped();
@@ -378,7 +379,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
         setup.outages.log(
             getContext().getLog(),
             "The controller has not responded for {}",
-            Seconds.text(session));
+            Seconds.text(detection));
         setup.state.controllerSilent(true);
         setup.state.fenced(true);
       }
@@ -417,7 +418,7 @@ public final class BrokerLifecycle extends AbstractBehavior<BrokerLifecycle.Comm
     phase = Phase.STOPPING;
     timers.startSingleTimer(Due.STOP_OVERDUE, setup.timing.stop());
     timers.startSingleTimer(Due.RELEASE_OVERDUE, setup.timing.stop().dividedBy(2));
-    timers.startSingleTimer(Due.SESSION_OVER, session);
+    timers.startSingleTimer(Due.CONTROLLER_SILENT, detection);
     send();
     return this;
   }

@@ -207,7 +207,7 @@ public final class Controller {
               now.mayShutDown(),
               image.lastSequence(),
               term.clocks.clusterTimeMs(image, term.steadyMs()),
-              term.settings.session().toMillis(),
+              term.settings.detectionMs(),
               term.handovers.wantedFrom(brokerId)));
     }
   }
@@ -217,7 +217,8 @@ public final class Controller {
    *
    * @param sequence the controller's last metadata event
    * @param clusterTimeMs the result of {@code NodeClocks}
-   * @param sessionMs the controller's session timeout; 0 if the heartbeat was rejected
+   * @param sessionMs the controller's detection interval, by which the broker times its heartbeats
+   *     and its lease; 0 if the heartbeat was rejected
    * @param handovers the leader epochs that the broker should release
    */
   public record HeartbeatReply(
@@ -590,7 +591,7 @@ public final class Controller {
       term.clocks.announced(node.id(), wallMs, term.steadyMs());
       return term.liveness
           .announce(image, node, metadataVersion)
-          .map(outcome -> NodeAnnounced.of(outcome, term.settings.session().toMillis()));
+          .map(outcome -> NodeAnnounced.of(outcome, term.settings.detectionMs()));
     }
   }
 
@@ -600,7 +601,7 @@ public final class Controller {
    * any other error the run announces itself again.
    *
    * @param metadataVersion the latest that the controller reads; 0 if it is too old to say
-   * @param sessionMs the controller's session timeout; 0 if unknown
+   * @param sessionMs the controller's detection interval; 0 if unknown
    */
   public record NodeAnnounced(Outcome outcome, int metadataVersion, long sessionMs)
       implements CborSerializable {

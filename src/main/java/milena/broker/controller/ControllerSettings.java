@@ -35,7 +35,7 @@ public record ControllerSettings(
    */
   private static final long DEAD_AFTER_MIN_MS = 15_000;
 
-  private static final int CHECKS_PER_SESSION = 12;
+  private static final int CHECKS_PER_DETECTION = 12;
 
   public ControllerSettings {
     founding = List.copyOf(founding);
@@ -57,18 +57,23 @@ public record ControllerSettings(
     return Duration.ofMillis(node.liveness().sessionMs());
   }
 
+  /** See {@link BrokerConfig.Liveness#detectionMs}. */
+  long detectionMs() {
+    return node.liveness().detectionMs();
+  }
+
   /** The time between two checks for expired sessions. */
   Duration checkInterval() {
-    return session().dividedBy(CHECKS_PER_SESSION);
+    return Duration.ofMillis(detectionMs()).dividedBy(CHECKS_PER_DETECTION);
   }
 
   /** After this silence the controller probes a node. */
   long probeAfterMs() {
-    return session().toMillis() / 2;
+    return detectionMs() / 2;
   }
 
   /** After this silence an unreachable node is dead. */
   long deadAfterMs() {
-    return Math.max(session().toMillis() * 10, DEAD_AFTER_MIN_MS);
+    return Math.max(detectionMs() * 10, DEAD_AFTER_MIN_MS);
   }
 }

@@ -77,7 +77,8 @@ public final class ControllerTerm {
     this.inSync = new InSyncDecisions(electionRules);
     this.directories = new DirectoryDecisions(electionRules);
     this.recovery = new RecoveryDecisions(electionRules);
-    this.logEndWaits = new LogEndWaits(settings.session().toMillis(), clockMs);
+    this.logEndWaits =
+        new LogEndWaits(settings.session().toMillis(), settings.detectionMs(), clockMs);
     this.reassignments = new Reassignments(electionRules);
     this.quotas = new MutationQuotas(ThrottleConfig.of(settings.node().layers()).ofMutations());
   }

@@ -28,7 +28,7 @@ final class DegradationChecks {
 
   DegradationChecks(ControllerSettings controller, Consumer<List<Integer>> onLost) {
     this.onLost = onLost;
-    long unitMs = Complaints.unitMs(controller.session().toMillis());
+    long unitMs = Complaints.unitMs(controller.detectionMs());
     this.diagnosis = new Diagnosis(controller.node().nodeId(), unitMs);
     this.decisions =
         new DegradationDecisions(controller.elections(), DegradationDecisions.RECOVERY_MS);

@@ -76,10 +76,13 @@ final class LivenessDecisions {
     // Whatever makes a check late would also have delayed the heartbeats.
     this.clockMs = new PauseAwareClock(clockMs, settings.checkInterval().toMillis() * 3 / 2 + 1);
     this.brokers = new BrokerDecisions(settings.elections());
-    this.sessions = new BrokerSessions(session.toMillis(), this.clockMs.getAsLong(), formerLeader);
+    this.sessions =
+        new BrokerSessions(
+            session.toMillis(), settings.detectionMs(), this.clockMs.getAsLong(), formerLeader);
     this.nodes =
         new NodeSessions(
             settings.probeAfterMs(),
+            Math.max(settings.detectionMs(), SILENCE_MIN_MS),
             Math.max(session.toMillis(), SILENCE_MIN_MS),
             settings.deadAfterMs(),
             this.clockMs.getAsLong());

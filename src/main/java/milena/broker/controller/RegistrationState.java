@@ -25,12 +25,14 @@ public final class RegistrationState {
     return epoch;
   }
 
-  /** Whether the controller has fenced this broker or has not responded for a session. */
+  /**
+   * Whether the controller has fenced this broker or has not responded for a detection interval.
+   */
   public boolean fenced() {
     return fenced;
   }
 
-  /** Whether the controller has not responded for a session. */
+  /** Whether the controller has not responded for a detection interval. */
   public boolean isControllerSilent() {
     return isControllerSilent;
   }

@@ -77,7 +77,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   }
 
   private static final long ANNOUNCE_INTERVAL_MIN_MS = 1_000;
-  private static final int ANNOUNCEMENTS_PER_SESSION = 4;
+  private static final int ANNOUNCEMENTS_PER_DETECTION = 4;
 
   /** Between announcements until the controller accepts this run, unless they get no response. */
   private static final long UNACCEPTED_INTERVAL_MS = 500;
@@ -192,7 +192,8 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
     unanswered = 0;
     announceIntervalMs =
         Math.max(
-            ANNOUNCE_INTERVAL_MIN_MS, responded.response().sessionMs() / ANNOUNCEMENTS_PER_SESSION);
+            ANNOUNCE_INTERVAL_MIN_MS,
+            responded.response().sessionMs() / ANNOUNCEMENTS_PER_DETECTION);
     if (outcome.ok()
         && responded.response().metadataVersion() == 0
         && !self.joined()
@@ -219,7 +220,7 @@ public final class ClusterMember extends AbstractBehavior<ClusterMember.Command>
   private Behavior<Command> onChanged() {
     int leader = setup.hub.log().quorum().leader();
     if (leader != controllerId) {
-      controllerId = leader; // its session may be shorter
+      controllerId = leader; // its detection interval may be shorter
       announceIntervalMs = ANNOUNCE_INTERVAL_MIN_MS;
       announce();
     }

@@ -157,7 +157,7 @@ final class RecoveryAlerts {
       return awaited.isEmpty()
           ? "%s is offline after a power loss. It resumes by itself when broker %d runs, and the other replicas have had time to return."
               .formatted(handle, powerLoss.baselineBroker())
-          : "%s is offline after a power loss, which took acknowledged records. Start brokers %s, which may have them. The partition waits for 100 session timeouts (5 minutes by default)."
+          : "%s is offline after a power loss, which took acknowledged records. Start brokers %s, which may have them. The partition waits for 5 minutes by default."
               .formatted(handle, awaited);
     }
     return ("%s is offline: no replica is known to be complete, so the controller compares the logs of all. Start or upgrade brokers %s. To continue without their records, run: %s")

@@ -220,7 +220,20 @@ public record BrokerConfig(
    * @param startMs timeout for a node's whole start
    */
   public record Liveness(
-      Optional<Long> heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {}
+      Optional<Long> heartbeatMs, int sessionMs, int registrationTimeoutMs, long startMs) {
+    public static final int HEARTBEATS_PER_DETECTION = 6;
+    private static final long USUAL_DETECTION_MS = 3_000;
+
+    /**
+     * The unit of all reactions to a fault that can lose no record. Only the replacement of a
+     * silent leader waits for the whole session. Longer timeouts are meant for slower machines, so
+     * they stretch this time too.
+     */
+    public long detectionMs() {
+      long stretchedMs = Math.max(sessionMs / 3, HEARTBEATS_PER_DETECTION * heartbeatMs.orElse(0L));
+      return Math.min(sessionMs, Math.max(USUAL_DETECTION_MS, stretchedMs));
+    }
+  }
 
   public boolean degradesBrokers() {
     return layers.flag(NodeSettings.DEGRADATION);

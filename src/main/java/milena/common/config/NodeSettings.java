@@ -116,8 +116,8 @@ final class NodeSettings {
             .doc("The socket timeout between controller and brokers."),
         integer("broker.heartbeat.interval.ms", 500)
             .doc(
-                "The interval of a broker's heartbeats to the controller. Unless it is set, it is a sixth of the controller's session timeout; it is never more than a quarter."),
-        integer("broker.session.timeout.ms", 3000)
+                "The interval of a broker's heartbeats to the controller. Unless it is set, it is a sixth of the controller's detection interval; it is never more than a quarter."),
+        integer("broker.session.timeout.ms", 9000)
             .doc(
                 "How long a broker may miss heartbeats before the controller fences it. The active controller's value applies."),
         flag(DEGRADATION, true)

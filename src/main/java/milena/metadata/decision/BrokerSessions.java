@@ -9,14 +9,14 @@ import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 
 /**
- * Tracks the brokers' sessions, in memory only. A new controller gives each broker a full session.
- * The previous controller's node gets half a session: it has just been active if it resigned, and
- * has been silent for a while if it failed. All times are monotonic.
+ * Tracks the brokers' sessions, in memory only. A new controller gives each broker a full session,
+ * because it can't know since when one has been silent. All times are monotonic.
  */
 public final class BrokerSessions {
   private static final long GRACE_MIN_MS = 3_000;
 
   private final long sessionMs;
+  private final long detectionMs;
   private final long startedMs;
   private final int formerLeader;
   private final Map<Integer, Session> sessions = new HashMap<>();
@@ -27,10 +27,12 @@ public final class BrokerSessions {
   private record Session(long epoch, long lastHeardMs, long appliedSequence) {}
 
   /**
+   * @param detectionMs at most the session
    * @param formerLeader the previous controller's node; -1 when unknown
    */
-  public BrokerSessions(long sessionMs, long nowMs, int formerLeader) {
+  public BrokerSessions(long sessionMs, long detectionMs, long nowMs, int formerLeader) {
     this.sessionMs = sessionMs;
+    this.detectionMs = detectionMs;
     this.startedMs = nowMs;
     this.formerLeader = formerLeader;
   }
@@ -62,13 +64,13 @@ public final class BrokerSessions {
   /**
    * Unfenced brokers whose session has expired. If most brokers fall silent together, or a silent
    * one still serves its followers, the heartbeats may be stuck on their way through this node. So
-   * those brokers get more time.
+   * those brokers get a second detection interval, even if that outlasts a short session.
    */
   public List<BrokerImage> expired(ClusterImage image, IntPredicate isServing, long nowMs) {
-    long late = silent(image, sessionMs / 2, nowMs).count();
+    long late = silent(image, detectionMs / 2, nowMs).count();
     long unfenced = image.brokers().values().stream().filter(broker -> !broker.fenced()).count();
     boolean areMostLate = late > 1 && 2 * late > unfenced;
-    long withGraceMs = sessionMs + Math.max(sessionMs, GRACE_MIN_MS);
+    long withGraceMs = detectionMs + Math.max(detectionMs, GRACE_MIN_MS);
     return silent(image, sessionMs, nowMs)
         .filter(
             broker ->
@@ -78,11 +80,11 @@ public final class BrokerSessions {
   }
 
   /**
-   * The brokers that this controller has heard, but not for a whole session. The previous
+   * The brokers that this controller has heard, but not for a detection interval. The previous
    * controller's is left out: it has probably given way because of its links.
    */
   public Stream<Integer> lost(ClusterImage image, long nowMs) {
-    return silent(image, sessionMs, nowMs)
+    return silent(image, detectionMs, nowMs)
         .map(BrokerImage::id)
         .filter(id -> id != formerLeader && sessions.containsKey(id));
   }
@@ -94,10 +96,7 @@ public final class BrokerSessions {
 
   private long lastHeardMs(BrokerImage broker) {
     Session session = sessions.get(broker.id());
-    if (session != null && session.epoch == broker.epoch()) {
-      return session.lastHeardMs;
-    }
-    return broker.id() == formerLeader ? startedMs - sessionMs / 2 : startedMs;
+    return session != null && session.epoch == broker.epoch() ? session.lastHeardMs : startedMs;
   }
 
   /**

@@ -22,7 +22,7 @@ import milena.metadata.recovery.RecoveryState.ComparingRunning;
  * unclean election. It is in memory only, so a new controller starts the waits again.
  */
 public final class LogEndWaits {
-  /** Kafka would elect a sole running replica at once, so a long session must not delay it. */
+  /** Kafka would elect a sole running replica at once, so a long interval must not delay it. */
   private static final long SOLE_WAIT_MAX_MS = 3_000;
 
   /**
@@ -33,6 +33,7 @@ public final class LogEndWaits {
   private record Wait(Occasion occasion, long sinceMs) {}
 
   private final long sessionMs;
+  private final long detectionMs;
   private final LongSupplier clockMs;
   private final Map<TopicIdPartition, Wait> waits = new HashMap<>();
 
@@ -42,8 +43,9 @@ public final class LogEndWaits {
   private Map<Integer, BrokerImage> brokers = Map.of();
   private long brokersSeenMs;
 
-  public LogEndWaits(long sessionMs, LongSupplier clockMs) {
+  public LogEndWaits(long sessionMs, long detectionMs, LongSupplier clockMs) {
     this.sessionMs = sessionMs;
+    this.detectionMs = detectionMs;
     this.clockMs = clockMs;
   }
 
@@ -73,7 +75,7 @@ public final class LogEndWaits {
               .filter(each -> ElectionRules.canLead(image, partition, each))
               .toList();
       long waitedMs = waitedMs(id, new Occasion(partition.leaderEpoch(), running));
-      long unitMs = running.size() == 1 ? Math.min(sessionMs, SOLE_WAIT_MAX_MS) : sessionMs;
+      long unitMs = running.size() == 1 ? Math.min(detectionMs, SOLE_WAIT_MAX_MS) : detectionMs;
       return new EndReported(broker, end, waitedMs / unitMs, Set.of());
     }
     if (!(recovery.state() instanceof AfterPowerLoss state)) {
@@ -84,7 +86,7 @@ public final class LogEndWaits {
     return new EndReported(
         broker,
         end,
-        hasBegun ? waitedMs(id, new Occasion(partition.leaderEpoch(), List.of())) / sessionMs : 0,
+        hasBegun ? waitedMs(id, new Occasion(partition.leaderEpoch(), List.of())) / detectionMs : 0,
         partition.replicas().stream()
             .filter(each -> mayHaveFailedWith(each, baseline))
             .collect(Collectors.toSet()));

@@ -12,8 +12,8 @@ import milena.metadata.MembershipImage;
 /**
  * Tracks the nodes' sessions, in memory only, and the nodes being probed. All times are monotonic.
  *
- * <p>A node that has been silent for a while is probed. It is dead after a long silence, or after
- * one session if the probe finds that it has exited. A new controller probes all nodes at once, but
+ * <p>A node that has been silent for a while is probed. It is dead after a long silence, or after a
+ * short one if the probe finds that it has exited. A new controller probes all nodes at once, but
  * waits the full time for those that it can't reach.
  *
  * <p>If two machines have the same node id, the first process keeps it while it is alive: see
@@ -23,6 +23,7 @@ public final class NodeSessions {
   private static final long PROBE_INTERVAL_MS = 1_000;
 
   private final long probeAfterMs;
+  private final long exitedAfterMs;
   private final long sessionMs;
   private final long deadAfterMs;
   private final long startedMs;
@@ -49,11 +50,14 @@ public final class NodeSessions {
 
   /**
    * @param probeAfterMs silence after which a node is probed
+   * @param exitedAfterMs silence after which a node whose port is closed counts as dead
    * @param sessionMs silence after which another process may have the node's id
    * @param deadAfterMs silence after which any unreachable node counts as dead
    */
-  public NodeSessions(long probeAfterMs, long sessionMs, long deadAfterMs, long nowMs) {
+  public NodeSessions(
+      long probeAfterMs, long exitedAfterMs, long sessionMs, long deadAfterMs, long nowMs) {
     this.probeAfterMs = probeAfterMs;
+    this.exitedAfterMs = exitedAfterMs;
     this.sessionMs = sessionMs;
     this.deadAfterMs = deadAfterMs;
     this.startedMs = nowMs;
@@ -101,7 +105,7 @@ public final class NodeSessions {
     if (hasExited) {
       exited.add(uid);
     }
-    return hasExited && nowMs - heard.getOrDefault(uid, nowMs - sessionMs) >= sessionMs;
+    return hasExited && nowMs - heard.getOrDefault(uid, nowMs - exitedAfterMs) >= exitedAfterMs;
   }
 
   /** The nodes to probe now; each stays marked until {@link #probed}. */

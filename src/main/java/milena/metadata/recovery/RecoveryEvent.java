@@ -31,10 +31,10 @@ public sealed interface RecoveryEvent {
   /**
    * A replica has reported its log end.
    *
-   * @param sessionsWaited the session timeouts since a limited wait for other reports has begun
+   * @param intervalsWaited the detection intervals since a limited wait for other reports has begun
    * @param failedWithBaseline the brokers that may have lost power together with the baseline
    */
-  record EndReported(int broker, LogEnd end, long sessionsWaited, Set<Integer> failedWithBaseline)
+  record EndReported(int broker, LogEnd end, long intervalsWaited, Set<Integer> failedWithBaseline)
       implements RecoveryEvent {}
 
   record Claimed(int broker, Claim claim) implements RecoveryEvent {}

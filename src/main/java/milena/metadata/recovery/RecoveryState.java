@@ -123,10 +123,10 @@ public sealed interface RecoveryState {
   record AfterPowerLoss(LogEnds ends, int baselineBroker, Set<Integer> awaited)
       implements Comparison {
     /** Machines that lost power together take different times to boot. */
-    public static final int SESSIONS_FOR_STOPPED_BROKER = 3;
+    public static final int INTERVALS_FOR_STOPPED_BROKER = 3;
 
     /** A registered broker may still be recovering its logs. An awaited one gets as long. */
-    public static final int SESSIONS_FOR_RUNNING_BROKER = 100;
+    public static final int INTERVALS_FOR_RUNNING_BROKER = 100;
 
     public AfterPowerLoss {
       awaited = Set.copyOf(awaited);

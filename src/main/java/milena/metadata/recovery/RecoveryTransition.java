@@ -83,7 +83,7 @@ public final class RecoveryTransition {
     boolean isUnclean =
         event instanceof UncleanElection || terms.unclean() || state instanceof ComparingRunning;
     if (isUnclean && !partition.hasLeader()) {
-      electUncleanly(event instanceof EndReported report ? report.sessionsWaited() : 0);
+      electUncleanly(event instanceof EndReported report ? report.intervalsWaited() : 0);
     }
     return new Result(
         new PartitionRecovery(partition, state, verification, losses, givenUp),
@@ -124,7 +124,7 @@ public final class RecoveryTransition {
   // Unclean elections.
 
   /** Elects the best running log, as soon as the running replicas have reported theirs. */
-  private void electUncleanly(long sessionsWaited) {
+  private void electUncleanly(long intervalsWaited) {
     Election.elect(partition, terms).ifPresent(this::onChanged);
     if (state instanceof Disputed disputed) {
       settle(disputed); // a side may have reported before its broker was unfenced
@@ -144,11 +144,11 @@ public final class RecoveryTransition {
       ends = ends.withoutBaseline();
     }
     // A topic that enables unclean elections prefers to be available.
-    int sessions =
+    int intervals =
         terms.unclean()
-            ? AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER
-            : AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER;
-    long waited = state instanceof ComparingRunning ? sessionsWaited : 0;
+            ? AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER
+            : AfterPowerLoss.INTERVALS_FOR_RUNNING_BROKER;
+    long waited = state instanceof ComparingRunning ? intervalsWaited : 0;
     // Brokers that start together are unfenced one by one, and the first may have the least.
     boolean isDue =
         running.size() == 1
@@ -156,7 +156,7 @@ public final class RecoveryTransition {
                 || !terms.unclean()
                 || before.partition().hasLeader()
                 || partition.replicas().size() == 1
-            : ends.silent(running).isEmpty() || waited >= sessions;
+            : ends.silent(running).isEmpty() || waited >= intervals;
     if (isDue) {
       leadUncleanly(best(ends, running).orElse(running.get(0)));
     } else if (!(state instanceof ComparingRunning)) {
@@ -332,11 +332,11 @@ public final class RecoveryTransition {
     }
     // A former candidate that may have lost records may still have more than the baseline.
     isWorthWaiting |= !present.containsAll(ends.incomplete());
-    int sessions =
+    int intervals =
         isWorthWaiting || !running(silent).isEmpty()
-            ? AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER
-            : AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER;
-    boolean hasWaited = !silent.contains(baseline) && report.sessionsWaited() >= sessions;
+            ? AfterPowerLoss.INTERVALS_FOR_RUNNING_BROKER
+            : AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER;
+    boolean hasWaited = !silent.contains(baseline) && report.intervalsWaited() >= intervals;
     compare(ends, hasWaited ? present : all, hasWaited);
   }
 

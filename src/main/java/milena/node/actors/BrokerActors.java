@@ -271,7 +271,7 @@ public final class BrokerActors {
                         directories.histories()),
                     new BrokerLifecycle.Timing(
                         broker.liveness().heartbeatMs().map(Duration::ofMillis),
-                        Duration.ofMillis(broker.liveness().sessionMs()),
+                        Duration.ofMillis(broker.liveness().detectionMs()),
                         config.stopTimeout().dividedBy(2)),
                     core.controller(),
                     core.images(),

@@ -53,7 +53,7 @@ public final class ClientEviction {
     boolean mayBeReplaced =
         isMetadataHung
             ? isStuck && leadsWith(image, id -> id != self)
-            : hasLapsed && isCutOff(image);
+            : hasLapsed && mayHaveSuccessors(wallMs) && isCutOff(image);
     cutOffChecks = mayBeReplaced ? cutOffChecks + 1 : 0;
     // A Java client asks another broker only after several connections have failed in a row.
     int early = hasHungDisk ? 1 : EARLY_INTERVAL_CHECKS;
@@ -66,6 +66,13 @@ public final class ClientEviction {
     if (cutOffChecks > 0 && cutOffChecks % interval == 0) {
       server.disconnectClients();
     }
+  }
+
+  /** The controller replaces a leader only after a whole session, or after a release. */
+  private boolean mayHaveSuccessors(long wallMs) {
+    int sessionMs = broker.core().config().liveness().sessionMs();
+    return broker.registration().hasReleased()
+        || broker.registration().lease().isUnrenewedFor(sessionMs, wallMs);
   }
 
   /** While only the controllers are down, the followers keep fetching. */

@@ -40,6 +40,9 @@ final class NodeStarts {
     timeoutMs = timeoutMs(plan, isOverloaded ? OVERLOADED_TIMEOUT : USUAL_TIMEOUT);
     if (timeouts != null) {
       defaults.putAll(timeouts.settings());
+      if (!isOverloaded) {
+        defaults.putAll(LocalTimeouts.SHORT_SESSION);
+      }
       defaults.put(
           "initial.broker.registration.timeout.ms", "" + Math.min(timeoutMs, Integer.MAX_VALUE));
     }

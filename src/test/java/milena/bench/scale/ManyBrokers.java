@@ -61,6 +61,7 @@ public final class ManyBrokers {
             .brokers(brokers)
             .startTimeout(Duration.ofMinutes(10))
             .config("broker.session.timeout.ms", sessionMs)
+            .config("broker.heartbeat.interval.ms", "" + Long.parseLong(sessionMs) / 6)
             .config("min.insync.replicas", "2")
             .config("log.cleaner.dedupe.buffer.size", "" + (2 << 20));
     List<Integer> ids = IntStream.rangeClosed(2, brokers + 1).boxed().toList();

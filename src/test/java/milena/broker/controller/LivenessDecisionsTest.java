@@ -30,20 +30,65 @@ public class LivenessDecisionsTest extends JUnitSuite {
   private final List<Integer> silentForLong = new ArrayList<>();
   private final AtomicLong nowMs = new AtomicLong();
   private final QueuedHeartbeats queued = new QueuedHeartbeats();
-  private final LivenessDecisions liveness =
-      new LivenessDecisions(
-          new ControllerSettings(
-              TestSettings.broker(Map.of("broker.session.timeout.ms", SESSION.toMillis())),
-              Optional.empty(),
-              List.of(),
-              Policies.NONE,
-              Map.of(),
-              new Problems(1)),
-          nowMs::get,
-          -1,
-          new ControllerCounts(),
-          queued,
-          node -> {});
+  private LivenessDecisions liveness =
+      livenessWith(Map.of("broker.session.timeout.ms", SESSION.toMillis()), -1);
+
+  private LivenessDecisions livenessWith(Map<String, Object> settings, int formerController) {
+    return new LivenessDecisions(
+        new ControllerSettings(
+            TestSettings.broker(settings),
+            Optional.empty(),
+            List.of(),
+            Policies.NONE,
+            Map.of(),
+            new Problems(1)),
+        nowMs::get,
+        formerController,
+        new ControllerCounts(),
+        queued,
+        node -> {});
+  }
+
+  /** No sooner, which would cost acks=1 records that Kafka keeps, and no later. */
+  @Test
+  public void byDefaultEverySilentBrokerIsFencedWhenKafkaWouldFenceIt() {
+    for (int formerController : List.of(-1, 1)) {
+      for (boolean isServing : List.of(false, true)) {
+        nowMs.set(0);
+        liveness = livenessWith(Map.of(), formerController);
+        assertEquals(9_000, firstEventMs(Images.brokers(1), isServing));
+      }
+    }
+  }
+
+  @Test
+  public void byDefaultANodeIsRemovedAfterThirtySeconds() {
+    liveness = livenessWith(Map.of(), -1);
+    MemberNode node = new MemberNode(1, "host", 1, 10, true);
+    assertEquals(30_000, firstEventMs(ClusterImage.EMPTY.apply(new NodePresent(node)), false));
+  }
+
+  @Test
+  public void byDefaultAClosedPortRemovesANodeBeforeAnotherProcessMayTakeItsId() {
+    liveness = livenessWith(Map.of(), -1);
+    MemberNode node = new MemberNode(1, "host", 1, 10, true);
+    MemberNode twin = new MemberNode(1, "other", 1, 11, false);
+    ClusterImage image = ClusterImage.EMPTY.apply(new NodePresent(node));
+    liveness.announce(image, node, FormatVersion.LATEST);
+    while (nowMs.addAndGet(100) < 3_500) {
+      assertEquals(List.of(), liveness.announce(image, twin, FormatVersion.LATEST).events());
+    }
+    var removal = liveness.probed(image, new LivenessDecisions.Probed(node, true)).events();
+    assertTrue(image.applyAll(removal).membership().isGone(10));
+  }
+
+  private long firstEventMs(ClusterImage image, boolean isServing) {
+    while (nowMs.get() < 100_000
+        && liveness.check(image, any -> isServing, any -> {}).events().isEmpty()) {
+      nowMs.addAndGet(100);
+    }
+    return nowMs.get();
+  }
 
   @Test
   public void aShortSessionDoesNotRemoveANodeThatIsBusyStarting() {
@@ -117,7 +162,7 @@ public class LivenessDecisionsTest extends JUnitSuite {
   @Test
   public void theSilenceOfThePreviousControllerPutsNoDoubtOnItsSuccessor() {
     ClusterImage image = Images.brokers(3);
-    BrokerSessions sessions = new BrokerSessions(3_000, 0, 2);
+    BrokerSessions sessions = new BrokerSessions(3_000, 3_000, 0, 2);
     image.brokers().forEach((id, broker) -> sessions.heard(id, broker.epoch(), 0, 0));
     assertEquals(List.of(1, 3), sessions.lost(image, 3_000).sorted().toList());
   }

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import milena.node.FreePorts;
+import milena.node.LocalTimeouts;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Nodes with the numbers 1, 2, 3 ..., each broker and controller, each a process. */
@@ -64,7 +65,7 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   private Map<String, String> properties(int id) {
-    Map<String, String> all = new LinkedHashMap<>();
+    Map<String, String> all = new LinkedHashMap<>(LocalTimeouts.SHORT_SESSION);
     all.put("process.roles", "broker,controller");
     all.put("node.id", Integer.toString(id));
     all.put(

@@ -52,6 +52,15 @@ public class BrokerConfigTest extends JUnitSuite {
           "log.retention.check.interval.ms=300000");
 
   @Test
+  public void onlyLongerTimeoutsThanTheDefaultsStretchTheDetectionInterval() {
+    assertEquals(3_000, starts("broker.session.timeout.ms=9000").liveness().detectionMs());
+    assertEquals(800, starts("broker.session.timeout.ms=800").liveness().detectionMs());
+    assertEquals(10_000, starts("broker.session.timeout.ms=30000").liveness().detectionMs());
+    assertEquals(3_000, starts("broker.heartbeat.interval.ms=100").liveness().detectionMs());
+    assertEquals(9_000, starts("broker.heartbeat.interval.ms=2000").liveness().detectionMs());
+  }
+
+  @Test
   public void readsTheStockConfiguration() {
     BrokerConfig.Parsed parsed = BrokerConfig.parse(STOCK);
     assertEquals(List.of(), parsed.warnings());
@@ -210,7 +219,7 @@ public class BrokerConfigTest extends JUnitSuite {
     warns(
         "broker.heartbeat.interval.ms",
         "using a quarter of that",
-        "broker.heartbeat.interval.ms=2000");
+        "broker.heartbeat.interval.ms=5000");
     warns("group.min.session.timeout.ms", "can join", "group.min.session.timeout.ms=2000000");
     warns("default.replication.factor", "every new topic", "default.replication.factor=0");
     warns("max.connections", "no client", "max.connections=0");

@@ -26,9 +26,9 @@ public class SettingsTablesTest extends JUnitSuite {
           "share.release.backoff.ms",
           "share.release.backoff.max.ms");
 
-  /** Intended differences: Milena detects failed brokers sooner. */
+  /** Intended differences: heartbeats carry the evidence for a degradation. */
   private static final Map<String, String> OTHER_DEFAULTS =
-      Map.of("broker.heartbeat.interval.ms", "500", "broker.session.timeout.ms", "3000");
+      Map.of("broker.heartbeat.interval.ms", "500");
 
   /** Kafka changes these at run time, Milena reads them when it starts. */
   private static final Set<String> READ_AT_START = Set.of("config.providers", "metric.reporters");

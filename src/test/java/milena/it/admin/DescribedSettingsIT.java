@@ -60,7 +60,6 @@ public class DescribedSettingsIT extends JUnitSuite {
   private static final Set<String> INTENDED =
       Set.of(
           "broker.heartbeat.interval.ms",
-          "broker.session.timeout.ms",
           "config.providers",
           "metric.reporters",
           "min.insync.replicas");

@@ -228,7 +228,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
 
   @Test
   public void aStoppingBrokerIgnoresLaterEvents() {
-    BrokerSessions sessions = new BrokerSessions(3_000, 0, -1);
+    BrokerSessions sessions = new BrokerSessions(3_000, 3_000, 0, -1);
     long epoch = two.brokers().get(1).epoch();
     Heartbeat shutDown = new Heartbeat(1, epoch, two.lastSequence(), false, true, List.of());
     ClusterImage image =
@@ -269,7 +269,7 @@ public class BrokerDecisionsTest extends JUnitSuite {
 
   @Test
   public void silenceEndsASession() {
-    BrokerSessions sessions = new BrokerSessions(3_000, 10_000, -1);
+    BrokerSessions sessions = new BrokerSessions(3_000, 3_000, 10_000, -1);
     assertEquals(
         "a new controller gives all a full session",
         List.of(),
@@ -285,16 +285,6 @@ public class BrokerDecisionsTest extends JUnitSuite {
     assertTrue(image.brokers().get(2).fenced());
     assertEquals(List.of(1), image.topic("t").partition(0).isr());
     assertTrue(decisions.fence(image, List.of(two.brokers().get(2))).events().isEmpty());
-  }
-
-  @Test
-  public void thePreviousControllerHasHalfASession() {
-    BrokerSessions sessions = new BrokerSessions(3_000, 10_000, 2);
-    sessions.heard(1, 101, 5, 11_000);
-    assertEquals(List.of(), sessions.expired(two, any -> false, 11_499));
-    assertEquals(List.of(two.brokers().get(2)), sessions.expired(two, any -> false, 11_500));
-    sessions.heard(2, 102, 5, 11_500);
-    assertEquals(List.of(), sessions.expired(two, any -> false, 12_999));
   }
 
   @Test

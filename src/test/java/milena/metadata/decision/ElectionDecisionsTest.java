@@ -119,8 +119,8 @@ public class ElectionDecisionsTest extends JUnitSuite {
         elect(image, ElectionType.PREFERRED, "t", 0));
     assertEquals(ElectionDecisions.COMPARING, elect(image, ElectionType.UNCLEAN, "t", 0));
     image = Images.after(image, elections.elect(image, ElectionType.UNCLEAN, Optional.empty()));
-    image = Images.after(image, report(image, 3, 5, new LogEndWaits(1, () -> 0)));
-    Proposal<?> decision = report(image, 2, 7, new LogEndWaits(1, () -> 0));
+    image = Images.after(image, report(image, 3, 5, new LogEndWaits(1, 1, () -> 0)));
+    Proposal<?> decision = report(image, 2, 7, new LogEndWaits(1, 1, () -> 0));
     ClusterImage after = Images.after(image, decision);
     assertEquals(2, first(after).leader());
     assertEquals(List.of(2), first(after).isr());
@@ -214,7 +214,7 @@ public class ElectionDecisionsTest extends JUnitSuite {
                 .apply(new ClusterEvent.ConfigsReplaced(TOPIC, Map.of(UNCLEAN, "true"))),
             1);
     long[] nowMs = {0};
-    LogEndWaits waits = new LogEndWaits(1_000, () -> nowMs[0]);
+    LogEndWaits waits = new LogEndWaits(1_000, 1_000, () -> nowMs[0]);
     waits.onImage(image);
 
     for (; nowMs[0] <= 3_000; nowMs[0] += 1_000) {
@@ -261,7 +261,7 @@ public class ElectionDecisionsTest extends JUnitSuite {
     image = Images.after(image, new Reassignments(elections.rules()).alter(image, move, true));
 
     AtomicLong nowMs = new AtomicLong();
-    LogEndWaits waits = new LogEndWaits(1, nowMs::getAndIncrement);
+    LogEndWaits waits = new LogEndWaits(1, 1, nowMs::getAndIncrement);
     image = Images.after(image, report(image, 2, 0, waits));
     image = Images.after(image, report(image, 2, 0, waits));
 
@@ -277,7 +277,7 @@ public class ElectionDecisionsTest extends JUnitSuite {
     image = without(image, 3);
     image = image.apply(new ClusterEvent.ConfigsReplaced(TOPIC, Map.of(UNCLEAN, "true")));
     AtomicLong nowMs = new AtomicLong();
-    LogEndWaits waits = new LogEndWaits(120_000, nowMs::get);
+    LogEndWaits waits = new LogEndWaits(120_000, 120_000, nowMs::get);
     waits.onImage(image);
     image = Images.after(image, report(image, 2, 0, waits));
     image = Images.after(image, report(image, 2, 0, waits));
@@ -289,7 +289,7 @@ public class ElectionDecisionsTest extends JUnitSuite {
 
   /** Broker 3 has the longer log. */
   private int leaderAfterReports(ClusterImage image) {
-    LogEndWaits waits = new LogEndWaits(1, () -> 0);
+    LogEndWaits waits = new LogEndWaits(1, 1, () -> 0);
     ClusterImage between = Images.after(image, report(image, 2, 5, waits));
     return first(Images.after(between, report(between, 3, 7, waits))).leader();
   }

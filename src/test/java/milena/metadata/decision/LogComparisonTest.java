@@ -56,7 +56,7 @@ public class LogComparisonTest extends JUnitSuite {
   private ElectionRules rules = new ElectionRules(1, false);
   private ClusterImage image;
   private long nowMs;
-  private final LogEndWaits waits = new LogEndWaits(1, () -> nowMs);
+  private final LogEndWaits waits = new LogEndWaits(1, 1, () -> nowMs);
 
   @Test
   public void aLaterEpochWinsOverALongerLog() {
@@ -221,7 +221,7 @@ public class LogComparisonTest extends JUnitSuite {
     report(2, end(0, 7));
     assertFalse(partition().hasLeader());
 
-    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER;
     report(1, end(0, 5));
     assertEquals(2, partition().leader());
   }
@@ -234,7 +234,7 @@ public class LogComparisonTest extends JUnitSuite {
     report(3, new LogEnd(0, 9, Condition.INTACT, 0));
     fence(3);
 
-    nowMs += AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER - 1;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_RUNNING_BROKER - 1;
     report(1, shortened(5, 8));
     assertFalse(partition().hasLeader());
 

@@ -23,7 +23,7 @@ public class NodeSessionsTest extends JUnitSuite {
   private static final MemberNode JOINING = new MemberNode(3, "host", 3, 30, false);
 
   private final MembershipImage both = present(ONE, TWO);
-  private final NodeSessions sessions = new NodeSessions(100, 200, 1_000, 0);
+  private final NodeSessions sessions = new NodeSessions(100, 200, 200, 1_000, 0);
 
   private static MembershipImage present(MemberNode... nodes) {
     return ClusterImage.EMPTY

@@ -56,7 +56,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   private static final long SESSION_MS = 3_000;
 
   private long nowMs;
-  private LogEndWaits waits = new LogEndWaits(SESSION_MS, () -> nowMs);
+  private LogEndWaits waits = new LogEndWaits(SESSION_MS, SESSION_MS, () -> nowMs);
   private ElectionRules rules = new ElectionRules(1, false);
   private ClusterImage image =
       Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1, 2, 3));
@@ -317,7 +317,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void afterAPowerLossARunningReplicaGetsMoreTimeThanAStoppedOne() {
     losePowerAndRestart(1, 2);
     report(1, end(0, 5, 5));
-    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER * SESSION_MS;
     report(1, end(0, 5, 5));
     assertFalse("broker 2 is recovering its log", partition().hasLeader());
     ClusterImage waiting = image;
@@ -329,7 +329,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
     image = waiting;
     report(1, end(0, 5, 5));
-    nowMs += AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_RUNNING_BROKER * SESSION_MS;
     report(1, end(0, 5, 5));
     assertEquals(1, partition().leader());
   }
@@ -339,18 +339,18 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     waits.onImage(image);
     losePowerAndRestart(1, 2);
     report(1, end(0, 5, 5));
-    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER * SESSION_MS;
     report(2, end(0, 5, 9));
     assertFalse("broker 3 may have offsets 5 to 8", partition().hasLeader());
 
-    waits = new LogEndWaits(SESSION_MS, () -> nowMs);
+    waits = new LogEndWaits(SESSION_MS, SESSION_MS, () -> nowMs);
     waits.onImage(image);
     report(1, end(0, 5, 5));
-    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER * SESSION_MS;
     report(1, end(0, 5, 5));
     assertFalse("the next controller waits too", partition().hasLeader());
 
-    nowMs += AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER * SESSION_MS;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_RUNNING_BROKER * SESSION_MS;
     report(1, end(0, 5, 5));
     assertEquals(1, partition().leader());
   }
@@ -359,7 +359,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   public void aControllerThatSurvivesALongPowerLossAwaitsOnlyBrokersThatFailedWithTheLeader() {
     for (long failedEarlierMs : List.of(SESSION_MS, 2 * SESSION_MS)) {
       image = Images.withTopic(Images.brokers(3), TOPIC, Images.partition(1, 2, 3));
-      waits = new LogEndWaits(SESSION_MS, () -> nowMs);
+      waits = new LogEndWaits(SESSION_MS, SESSION_MS, () -> nowMs);
       stopBesideController(3);
       nowMs += failedEarlierMs;
       stopBesideController(2, 1);
@@ -369,7 +369,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
       waits.onImage(image);
 
       report(1, end(0, 5, 5));
-      nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+      nowMs += AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER * SESSION_MS;
       report(2, end(0, 5, 9));
 
       assertEquals(failedEarlierMs > SESSION_MS, partition().hasLeader());
@@ -404,7 +404,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     losePowerAndRestart(1, 2);
     waits.onImage(image);
     report(1, end(0, 5, 5));
-    nowMs += AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER * SESSION_MS;
+    nowMs += AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER * SESSION_MS;
     report(2, end(0, 5, 9));
     assertEquals(1, partition().leader());
     assertEquals(

@@ -1,7 +1,7 @@
 package milena.metadata.recovery.model;
 
-import static milena.metadata.recovery.RecoveryState.AfterPowerLoss.SESSIONS_FOR_RUNNING_BROKER;
-import static milena.metadata.recovery.RecoveryState.AfterPowerLoss.SESSIONS_FOR_STOPPED_BROKER;
+import static milena.metadata.recovery.RecoveryState.AfterPowerLoss.INTERVALS_FOR_RUNNING_BROKER;
+import static milena.metadata.recovery.RecoveryState.AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER;
 import static milena.metadata.recovery.model.ModelController.BROKERS;
 
 import java.util.ArrayList;
@@ -117,8 +117,8 @@ record ModelCluster(
       // A running broker reports within the longer wait.
       boolean haveAllReported =
           state.ends().silent(BROKERS).stream().allMatch(controller::isFenced);
-      int sessions = haveAllReported ? SESSIONS_FOR_RUNNING_BROKER : SESSIONS_FOR_STOPPED_BROKER;
-      steps.add(new Step(Kind.REPORT, broker, sessions));
+      int intervals = haveAllReported ? INTERVALS_FOR_RUNNING_BROKER : INTERVALS_FOR_STOPPED_BROKER;
+      steps.add(new Step(Kind.REPORT, broker, intervals));
     } else if (controller.recovery.state() instanceof ComparingRunning) {
       steps.add(new Step(Kind.REPORT, broker, 1)); // ends the wait of a sole running replica
     }
@@ -263,7 +263,7 @@ record ModelCluster(
     return with(broker, replica(broker).on(new ReplicaTransition.Decided(partition(), broker)));
   }
 
-  private ModelCluster reported(int broker, int sessionsLate) {
+  private ModelCluster reported(int broker, int intervalsLate) {
     ModelReplica replica = replica(broker);
     ReplicaEvidence evidence = evidence(broker);
     Optional<LogEnd> end =
@@ -271,8 +271,8 @@ record ModelCluster(
     if (end.isEmpty()) {
       return this;
     }
-    ModelCluster next = with(controller.report(broker, end.get(), sessionsLate));
-    if (sessionsLate >= SESSIONS_FOR_STOPPED_BROKER && !next.partition().awaitsLogEnds()) {
+    ModelCluster next = with(controller.report(broker, end.get(), intervalsLate));
+    if (intervalsLate >= INTERVALS_FOR_STOPPED_BROKER && !next.partition().awaitsLogEnds()) {
       next =
           next.with(ledger.notWaitingFor(BROKERS.stream().filter(controller::isFenced).toList()));
     }

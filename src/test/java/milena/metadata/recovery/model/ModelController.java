@@ -224,25 +224,25 @@ final class ModelController {
         });
   }
 
-  /** The report arrives so many session timeouts after the wait for log ends could begin. */
-  ModelController report(int broker, ReplicaReport report, int sessionsLate) {
+  /** The report arrives so many detection intervals after the wait for log ends could begin. */
+  ModelController report(int broker, ReplicaReport report, int intervalsLate) {
     ModelController onTime = after(List.of(report, broker), () -> decide(broker, report, 0));
-    return sessionsLate > 0 && onTime.partition().awaitsLogEnds()
-        ? after(List.of(report, broker, sessionsLate), () -> decide(broker, report, sessionsLate))
+    return intervalsLate > 0 && onTime.partition().awaitsLogEnds()
+        ? after(List.of(report, broker, intervalsLate), () -> decide(broker, report, intervalsLate))
         : onTime;
   }
 
-  private Proposal<?> decide(int broker, ReplicaReport report, int sessionsLate) {
+  private Proposal<?> decide(int broker, ReplicaReport report, int intervalsLate) {
     long[] nowMs = {0};
-    LogEndWaits waits = new LogEndWaits(1, () -> nowMs[0]);
+    LogEndWaits waits = new LogEndWaits(1, 1, () -> nowMs[0]);
     waits.onImage(image);
     List<LogReport> sent = List.of(LogReport.of(ID, partition().leaderEpoch(), report));
     Supplier<Proposal<?>> decision =
         () ->
             new RecoveryDecisions(rules).report(image, broker, broker(broker).epoch(), sent, waits);
     Proposal<?> early = decision.get(); // starts the wait
-    nowMs[0] = sessionsLate;
-    return sessionsLate == 0 ? early : decision.get();
+    nowMs[0] = intervalsLate;
+    return intervalsLate == 0 ? early : decision.get();
   }
 
   private ModelController after(List<Object> command, Supplier<Proposal<?>> decision) {

@@ -3,7 +3,8 @@ package milena.metadata.recovery.model;
 /**
  * One thing that can happen to a broker or its replica.
  *
- * @param amount the log's new end after a loss, or the session timeouts by which a report is late
+ * @param amount the log's new end after a loss, or the detection intervals by which a report is
+ *     late
  */
 record Step(Kind kind, int broker, int amount) {
   enum Kind {
