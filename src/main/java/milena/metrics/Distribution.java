@@ -1,6 +1,7 @@
 package milena.metrics;
 
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Records values in a histogram with logarithmic buckets, so that quantiles are accurate to 3 %.
@@ -18,27 +19,21 @@ public final class Distribution {
   static final int BUCKETS = bucketOf(MAX) + 1;
 
   /** Null before the first value: most APIs are never called. */
-  private volatile AtomicLongArray counts;
+  private final AtomicReference<AtomicLongArray> counts = new AtomicReference<>();
 
   /** Counts a value, which is not negative. */
   public void record(long value) {
-    AtomicLongArray present = counts;
+    AtomicLongArray present = counts.get();
     if (present == null) {
-      present = begin();
+      counts.compareAndSet(null, new AtomicLongArray(BUCKETS));
+      present = counts.get();
     }
     present.getAndIncrement(bucketOf(value));
   }
 
-  private synchronized AtomicLongArray begin() {
-    if (counts == null) {
-      counts = new AtomicLongArray(BUCKETS);
-    }
-    return counts;
-  }
-
   /** Adds the number of values in each bucket. */
   void addTo(long[] sums) {
-    AtomicLongArray present = counts;
+    AtomicLongArray present = counts.get();
     if (present != null) {
       for (int i = 0; i < BUCKETS; i++) {
         sums[i] += present.get(i);
@@ -48,7 +43,7 @@ public final class Distribution {
 
   /** The sum of all values, right to 3 %. */
   double sum() {
-    AtomicLongArray present = counts;
+    AtomicLongArray present = counts.get();
     double sum = 0;
     for (int i = 0; present != null && i < BUCKETS; i++) {
       sum += present.get(i) * middleOf(i);

@@ -1,6 +1,7 @@
 package milena.metrics;
 
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Computes the quantiles of the last few minutes from one or more {@link Distribution}s. Earlier
@@ -14,10 +15,10 @@ public final class RecentQuantiles {
   private final Distribution[] distributions;
 
   /** The counts when the last period began. The values shown are those since the one before. */
-  private long[] last = NONE;
+  private record Saved(long[] last, long lastMs, long[] beforeLast) {}
 
-  private long[] beforeLast = NONE;
-  private long lastMs = Long.MIN_VALUE;
+  /** Null before the first reading. */
+  private final AtomicReference<Saved> saved = new AtomicReference<>();
 
   /**
    * @param unit the size of the unit in which values are shown: 1000 for milliseconds that are
@@ -29,7 +30,8 @@ public final class RecentQuantiles {
   }
 
   /** The values of the last two to four minutes, or since the last reading if that is longer. */
-  public synchronized Values read(long nowMs) {
+  public Values read(long nowMs) {
+    Saved then = saved.updateAndGet(known -> known == null ? new Saved(NONE, nowMs, NONE) : known);
     long[] now = new long[Distribution.BUCKETS];
     for (Distribution distribution : distributions) {
       distribution.addTo(now);
@@ -37,14 +39,10 @@ public final class RecentQuantiles {
     long count = Arrays.stream(now).sum();
     long[] recent = new long[now.length];
     for (int i = 0; i < now.length; i++) {
-      recent[i] = now[i] - beforeLast[i];
+      recent[i] = now[i] - then.beforeLast[i];
     }
-    if (lastMs == Long.MIN_VALUE) {
-      lastMs = nowMs;
-    } else if (nowMs - lastMs >= PERIOD_MS) {
-      beforeLast = last;
-      last = now;
-      lastMs = nowMs;
+    if (nowMs - then.lastMs >= PERIOD_MS) {
+      saved.compareAndSet(then, new Saved(now, nowMs, then.last));
     }
     return new Values(count, recent, Arrays.stream(recent).sum(), unit);
   }

@@ -1,5 +1,7 @@
 package milena.metrics;
 
+import java.util.concurrent.atomic.AtomicReference;
+
 /**
  * Computes the rate of a counter over the last minute. Earlier values are saved on read, so
  * counting needs no clock.
@@ -7,33 +9,27 @@ package milena.metrics;
 public final class RecentRate {
   private static final long PERIOD_MS = 30_000;
 
-  private double last;
-  private long lastMs;
-  private double beforeLast;
-  private long beforeLastMs;
+  /** The sums when the last two periods began. */
+  private record Saved(double last, long lastMs, double beforeLast, long beforeLastMs) {}
+
+  private final AtomicReference<Saved> saved;
 
   /**
    * @param sum the sum at this time
    */
   public RecentRate(double sum, long nowMs) {
-    this.last = sum;
-    this.beforeLast = sum;
-    this.lastMs = nowMs;
-    this.beforeLastMs = nowMs;
+    this.saved = new AtomicReference<>(new Saved(sum, nowMs, sum, nowMs));
   }
 
   /**
    * The growth in a second, over the last 30 to 60 seconds or since the last reading if that is
    * longer.
    */
-  public synchronized double perSecond(double sum, long nowMs) {
-    double rate = (sum - beforeLast) * 1000 / Math.max(1, nowMs - beforeLastMs);
-    if (nowMs - lastMs >= PERIOD_MS) {
-      beforeLast = last;
-      beforeLastMs = lastMs;
-      last = sum;
-      lastMs = nowMs;
+  public double perSecond(double sum, long nowMs) {
+    Saved then = saved.get();
+    if (nowMs - then.lastMs >= PERIOD_MS) {
+      saved.compareAndSet(then, new Saved(sum, nowMs, then.last, then.lastMs));
     }
-    return rate;
+    return (sum - then.beforeLast) * 1000 / Math.max(1, nowMs - then.beforeLastMs);
   }
 }

@@ -3,19 +3,20 @@ package milena.quota;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
  * Keeps a counter for each key. A counter that is unused for an hour expires within another hour.
  * The hour ends early after {@link #MAX} keys, so that one client with ever new keys only makes
- * idle counters expire sooner. Thread-safe; lookups take no lock.
+ * idle counters expire sooner. Thread-safe.
  */
 public final class Counters<K, C> {
   static final int MAX = 20_000;
   static final long SILENT_MS = 3_600_000;
 
   private final Supplier<C> fresh;
-  private volatile Hour<K, C> hour;
+  private final AtomicReference<Hour<K, C>> hour = new AtomicReference<>();
 
   /** The counters that were used since a time, and those of the hour before. */
   private record Hour<K, C>(long sinceMs, Map<K, C> used, Map<K, C> before) {}
@@ -28,9 +29,9 @@ public final class Counters<K, C> {
   }
 
   public C find(K key, long nowMs) {
-    Hour<K, C> current = hour;
+    Hour<K, C> current = hour.get();
     if (isOver(current, nowMs)) {
-      current = next(nowMs);
+      current = hour.updateAndGet(last -> isOver(last, nowMs) ? after(last, nowMs) : last);
     }
     C counter = current.used().get(key);
     return counter == null ? add(current, key) : counter;
@@ -53,7 +54,7 @@ public final class Counters<K, C> {
 
   /** The counters that were used in the last hour, and some that were used in the hour before. */
   public Map<K, C> recent(long nowMs) {
-    Hour<K, C> last = hour;
+    Hour<K, C> last = hour.get();
     if (last == null || nowMs - last.sinceMs() >= 2 * SILENT_MS) {
       return Map.of();
     }
@@ -62,12 +63,8 @@ public final class Counters<K, C> {
     return all;
   }
 
-  private synchronized Hour<K, C> next(long nowMs) {
-    Hour<K, C> last = hour;
-    if (isOver(last, nowMs)) {
-      boolean isRecent = last != null && nowMs - last.sinceMs() < 2 * SILENT_MS;
-      hour = new Hour<>(nowMs, new ConcurrentHashMap<>(), isRecent ? last.used() : Map.of());
-    }
-    return hour;
+  private Hour<K, C> after(Hour<K, C> last, long nowMs) {
+    boolean isRecent = last != null && nowMs - last.sinceMs() < 2 * SILENT_MS;
+    return new Hour<>(nowMs, new ConcurrentHashMap<>(), isRecent ? last.used() : Map.of());
   }
 }

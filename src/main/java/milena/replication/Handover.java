@@ -1,11 +1,13 @@
 package milena.replication;
 
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Lets a running leader give up a leader epoch without losing a record that it has acknowledged
@@ -15,30 +17,72 @@ import java.util.concurrent.TimeUnit;
  * <p>Under a steady load, the followers always lack some. The leader then {@linkplain #hold holds}
  * its acknowledgements for a moment, so that they can catch up.
  *
- * <p>Each replica has one for all its epochs. It is thread-safe, because a release must not wait
- * for the replica's actor, which may be waiting for a hung disk.
+ * <p>Each replica has one for all its epochs. A release must not wait for the replica's actor,
+ * which may be waiting for a hung disk. So both replace one immutable state by compare-and-set:
+ * either the release sees an acknowledgement, or the acknowledgement sees the release. Methods are
+ * for the actor unless they say otherwise.
  */
 public final class Handover {
   static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long NOT_HOLDING = Long.MAX_VALUE;
 
-  private int leaderEpoch = -1;
-  private int releasedEpoch = -1;
-  private long epochStart;
+  /**
+   * @param ends the log end of each replica. Fetch handlers write it, so it includes the fetches
+   *     that wait for the actor
+   */
+  private record Epoch(int number, long start, Map<Integer, AtomicLong> ends) {
+    long endOf(int replica) {
+      AtomicLong end = ends.get(replica);
+      return end == null ? -1 : end.get();
+    }
+  }
 
-  /** Earlier leaders may have acknowledged all records before the epoch's start. */
-  private long acknowledgedEnd;
+  /**
+   * @param backlogEnd the end of the acknowledged records when a follower last joined the ISR
+   * @param acknowledgedEnd earlier leaders may have acknowledged all records before the epoch's
+   *     start
+   * @param replicatedEnd the end of the records that the whole ISR has, as far as the actor knows
+   * @param releasedEpoch the only part that other threads change
+   */
+  private record State(
+      Epoch epoch,
+      Set<Integer> inSync,
+      long backlogEnd,
+      long acknowledgedEnd,
+      long replicatedEnd,
+      int releasedEpoch) {
+    boolean isReleased() {
+      return epoch.number <= releasedEpoch;
+    }
 
-  /** The end of the records that the whole ISR has, as far as the actor knows. */
-  private long replicatedEnd;
+    boolean isReplicatedUpTo(long end) {
+      return end <= replicatedEnd || inSync.stream().allMatch(id -> epoch.endOf(id) >= end);
+    }
 
-  private Set<Integer> inSync = Set.of();
+    long acknowledgedInEpoch() {
+      return acknowledgedEnd > epoch.start ? acknowledgedEnd : -1;
+    }
 
-  /** The end of the acknowledged records when a follower last joined the ISR. */
-  private long backlogEnd;
+    State released(int number) {
+      return number <= releasedEpoch
+          ? this
+          : new State(epoch, inSync, backlogEnd, acknowledgedEnd, replicatedEnd, number);
+    }
 
-  /** The log end of each replica, including the fetches that wait for the actor. */
-  private final Map<Integer, Long> ends = new HashMap<>();
+    State with(Set<Integer> isr, long backlog, long acknowledged, long replicated) {
+      return isr == inSync
+              && backlog == backlogEnd
+              && acknowledged == acknowledgedEnd
+              && replicated == replicatedEnd
+          ? this
+          : new State(epoch, isr, backlog, acknowledged, replicated, releasedEpoch);
+    }
+  }
+
+  private static final State NEVER_LED =
+      new State(new Epoch(-1, 0, Map.of()), Set.of(), 0, 0, 0, -1);
+
+  private final AtomicReference<State> state = new AtomicReference<>(NEVER_LED);
 
   private long holdUntilNanos = NOT_HOLDING;
 
@@ -46,77 +90,70 @@ public final class Handover {
   private long nextHoldOffset;
 
   /** Begins an epoch at the log's end, or continues it after the log was opened again. */
-  public synchronized void begin(int leader, int epoch, long logEnd, Set<Integer> isr) {
-    inSync = isr;
-    if (epoch != leaderEpoch) {
-      leaderEpoch = epoch;
-      epochStart = logEnd;
-      acknowledgedEnd = logEnd;
-      replicatedEnd = 0;
-      holdUntilNanos = NOT_HOLDING;
-      nextHoldOffset = 0;
-      backlogEnd = 0;
-      ends.clear();
-      ends.put(leader, Long.MAX_VALUE);
+  public void begin(int leader, int epoch, long logEnd, Set<Integer> isr) {
+    if (epoch == state.get().epoch.number) {
+      state.updateAndGet(
+          now -> now.with(isr, now.backlogEnd, now.acknowledgedEnd, now.replicatedEnd));
+      return;
     }
+    Epoch begun =
+        new Epoch(
+            epoch, logEnd, new ConcurrentHashMap<>(Map.of(leader, new AtomicLong(Long.MAX_VALUE))));
+    state.updateAndGet(now -> new State(begun, isr, 0, logEnd, 0, now.releasedEpoch));
+    holdUntilNanos = NOT_HOLDING;
+    nextHoldOffset = 0;
   }
 
-  public synchronized void onFollowerFetched(int epoch, int follower, long offset) {
-    if (epoch == leaderEpoch) {
-      ends.put(follower, offset);
+  /** Any thread. */
+  public void onFollowerFetched(int epoch, int follower, long offset) {
+    Epoch current = state.get().epoch;
+    if (epoch == current.number && epoch >= 0) {
+      current.ends.computeIfAbsent(follower, first -> new AtomicLong(-1)).set(offset);
     }
   }
 
   /**
    * Returns false while a member of the ISR lacks an acknowledged record. A release is final. The
-   * epoch need not have begun.
+   * epoch need not have begun. Any thread.
    */
-  public synchronized boolean release(int epoch) {
-    if (isReplicated()) {
-      surrender(epoch);
-    }
-    return epoch <= releasedEpoch || epoch < leaderEpoch;
+  public boolean release(int epoch) {
+    State after =
+        state.updateAndGet(
+            now -> now.isReplicatedUpTo(now.acknowledgedEnd) ? now.released(epoch) : now);
+    return epoch <= after.releasedEpoch || epoch < after.epoch.number;
   }
 
-  /** Releases the epoch even if a member of the ISR lacks acknowledged records. */
-  public synchronized void surrender(int epoch) {
-    releasedEpoch = Math.max(releasedEpoch, epoch);
+  /** Releases the epoch even if a member of the ISR lacks acknowledged records. Any thread. */
+  public void surrender(int epoch) {
+    state.updateAndGet(now -> now.released(epoch));
   }
 
-  /** The follower that must lead next; empty if any member of the ISR will do. */
-  public synchronized Optional<Integer> successor() {
-    return isReplicated()
+  /** The follower that must lead next; empty if any member of the ISR will do. Any thread. */
+  public Optional<Integer> successor() {
+    State now = state.get();
+    return now.isReplicatedUpTo(now.acknowledgedEnd)
         ? Optional.empty()
-        : inSync.stream()
-            .filter(id -> endOf(id) < Long.MAX_VALUE)
-            .max(Comparator.comparingLong(this::endOf));
-  }
-
-  private boolean isReplicated() {
-    return acknowledgedEnd <= replicatedEnd
-        || inSync.stream().allMatch(id -> endOf(id) >= acknowledgedEnd);
-  }
-
-  private long endOf(int replica) {
-    return ends.getOrDefault(replica, -1L);
+        : now.inSync.stream()
+            .filter(id -> now.epoch.endOf(id) < Long.MAX_VALUE)
+            .max(Comparator.comparingLong(now.epoch::endOf));
   }
 
   /** Does nothing while a hold runs, or while the followers are too slow for one. */
-  public synchronized void hold(long nowNanos) {
-    if (holdUntilNanos == NOT_HOLDING && replicatedEnd >= nextHoldOffset) {
+  public void hold(long nowNanos) {
+    if (holdUntilNanos == NOT_HOLDING && state.get().replicatedEnd >= nextHoldOffset) {
       holdUntilNanos = nowNanos + HOLD_NANOS;
     }
   }
 
   /** When {@link #expire} is due; Long.MAX_VALUE for never. */
-  public synchronized long deadlineNanos() {
+  public long deadlineNanos() {
     return holdUntilNanos;
   }
 
-  public synchronized void expire(long nowNanos) {
+  public void expire(long nowNanos) {
     if (nowNanos >= holdUntilNanos) {
       holdUntilNanos = NOT_HOLDING;
-      nextHoldOffset = acknowledgedEnd;
+      nextHoldOffset = state.get().acknowledgedEnd;
     }
   }
 
@@ -126,12 +163,17 @@ public final class Handover {
    * @param wantedEnd the end of the last such append that is written
    * @param replicated the end of the records that the whole ISR has
    */
-  public synchronized long acknowledge(long wantedEnd, long replicated) {
-    replicatedEnd = replicated;
-    boolean mustWait = holdUntilNanos != NOT_HOLDING || leaderEpoch <= releasedEpoch;
-    long end = mustWait ? Math.min(wantedEnd, replicated) : wantedEnd;
-    acknowledgedEnd = Math.max(acknowledgedEnd, end);
-    return end;
+  public long acknowledge(long wantedEnd, long replicated) {
+    while (true) {
+      State now = state.get();
+      boolean mustWait = holdUntilNanos != NOT_HOLDING || now.isReleased();
+      long end = mustWait ? Math.min(wantedEnd, replicated) : wantedEnd;
+      long acknowledged = Math.max(now.acknowledgedEnd, end);
+      if (state.compareAndSet(
+          now, now.with(now.inSync, now.backlogEnd, acknowledged, replicated))) {
+        return end;
+      }
+    }
   }
 
   /**
@@ -142,22 +184,28 @@ public final class Handover {
    * @param replicated the end of the records that all of those have
    * @return false if a release forbids this ISR
    */
-  public synchronized boolean onInSync(Set<Integer> maximal, long replicated) {
-    backlogEnd = inSync.containsAll(maximal) ? backlogEnd : acknowledgedEnd();
-    inSync = maximal;
-    replicatedEnd = replicated;
-    return replicated >= acknowledgedEnd || leaderEpoch > releasedEpoch;
+  public boolean onInSync(Set<Integer> maximal, long replicated) {
+    State after =
+        state.updateAndGet(
+            now -> {
+              long backlog =
+                  now.inSync.containsAll(maximal) ? now.backlogEnd : now.acknowledgedInEpoch();
+              return now.with(maximal, backlog, now.acknowledgedEnd, replicated);
+            });
+    return replicated >= after.acknowledgedEnd || !after.isReleased();
   }
 
-  /** Whether a member of the ISR still lacks records that were acknowledged before it joined. */
-  public synchronized boolean hasBacklog(int epoch) {
-    return epoch == leaderEpoch
-        && backlogEnd > replicatedEnd
-        && inSync.stream().anyMatch(id -> endOf(id) < backlogEnd);
+  /**
+   * Whether a member of the ISR still lacks records that were acknowledged before it joined. Any
+   * thread.
+   */
+  public boolean hasBacklog(int epoch) {
+    State now = state.get();
+    return epoch == now.epoch.number && !now.isReplicatedUpTo(now.backlogEnd);
   }
 
   /** The end of the records that were acknowledged with acks=1 in this epoch; -1 for none. */
-  public synchronized long acknowledgedEnd() {
-    return acknowledgedEnd > epochStart ? acknowledgedEnd : -1;
+  public long acknowledgedEnd() {
+    return state.get().acknowledgedInEpoch();
   }
 }

@@ -12,7 +12,11 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import milena.client.CoordinatorLink;
@@ -84,6 +89,10 @@ public class LayeringTest extends JUnitSuite {
       resideInAnyPackage(packagesOf(LAYERS.subList(0, PLAIN_LAYERS).stream().flatMap(List::stream)))
           .and(DescribedPredicate.not(resideInAnyPackage("milena.common.threads")))
           .or(resideInAnyPackage("milena.streams.core.."));
+
+  /** LockSupport only sleeps. */
+  private static final Pattern LOCK =
+      Pattern.compile("\\bsynchronized|concurrent\\.(locks\\.(?!LockSupport)|Semaphore)");
 
   private static JavaClasses classes;
 
@@ -294,6 +303,58 @@ public class LayeringTest extends JUnitSuite {
                         || c.isAssignableTo(java.util.Random.class)))
         .because("single-threaded code needs no thread, and repeatable code no chance")
         .check(classes);
+  }
+
+  /** New state belongs to an actor, which publishes immutable values. Don't add to this list. */
+  @Test
+  public void onlyTheseClassesBelowTheLineTakeLocks() {
+    Set<String> allowed =
+        Set.of(
+            // A log's writer shares these files with readers and flushes, which block. A rename or
+            // a close must exclude them, and a compare-and-set can't undo I/O.
+            "IndexFile",
+            "LogDirectory",
+            "OpenSegments",
+            "Segment",
+            "SegmentFile",
+            "SegmentIndexes",
+            "SegmentList",
+            "TierMark",
+            // Plugins expect one call at a time.
+            "LockedDeserializer",
+            "PluginLimits",
+            // Several threads change these limits and caches, and need the result at once.
+            "JsonSchema",
+            "RateLimiter",
+            "SchemaCache",
+            "SourceBudget",
+            "VerificationGuards",
+            // Any thread reports to health and metrics, also while actors hang or have stopped.
+            "MetricBeans",
+            "MirrorHealth",
+            "MirrorMetrics",
+            "Problems",
+            "ReplicaCounters");
+    assertEquals(
+        new TreeSet<>(allowed),
+        classes.stream()
+            .filter(BELOW_AKKA)
+            .filter(LayeringTest::takesLocks)
+            .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+            .collect(Collectors.toCollection(TreeSet::new)));
+  }
+
+  /** ArchUnit doesn't see synchronized blocks, so this reads the source. */
+  private static boolean takesLocks(JavaClass type) {
+    if (!type.isTopLevelClass()) {
+      return false;
+    }
+    try {
+      Path source = Path.of("src/main/java", type.getName().replace('.', '/') + ".java");
+      return LOCK.matcher(Files.readString(source)).find();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** New state belongs to an actor. Threads are for event loops and for calls that block. */

@@ -6,6 +6,7 @@ import static org.junit.Assert.assertTrue;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.Before;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
@@ -75,6 +76,35 @@ public class HandoverTest extends JUnitSuite {
     handover.acknowledge(20, 20);
     assertTrue(handover.release(EPOCH));
     assertEquals(25, handover.acknowledge(30, 25));
+  }
+
+  @Test
+  public void aReleaseAndAnAcknowledgementThatRaceNeverBothSucceed() throws Exception {
+    int rounds = 100_000;
+    Handover[] all = new Handover[rounds];
+    for (int i = 0; i < rounds; i++) {
+      all[i] = new Handover();
+      all[i].begin(1, EPOCH, 0, Set.of(1, 2));
+    }
+    // The other thread keeps trying to release whichever handover is acknowledging.
+    AtomicInteger round = new AtomicInteger();
+    boolean[] isReleased = new boolean[rounds];
+    Thread releases =
+        new Thread(
+            () -> {
+              for (int i = round.get(); i < rounds; i = round.get()) {
+                isReleased[i] |= all[i].release(EPOCH);
+              }
+            });
+    releases.start();
+    boolean[] isAcknowledged = new boolean[rounds];
+    for (int i = 0; i < rounds; i = round.incrementAndGet()) {
+      isAcknowledged[i] = all[i].acknowledge(1, 0) == 1;
+    }
+    releases.join();
+    for (int i = 0; i < rounds; i++) {
+      assertFalse("round " + i, isReleased[i] && isAcknowledged[i]);
+    }
   }
 
   @Test

@@ -230,9 +230,9 @@ final class FollowerRole extends ReplicaRole {
   @Override
   void propose() throws IOException {
     chooseFetcher(false);
-    boolean wasUnconfirmed = handle.mayBeOlderCopy;
-    handle.needsChecks = log.recovery().report(image, state.highWatermark());
-    if (wasUnconfirmed && !handle.mayBeOlderCopy) {
+    boolean wasUnconfirmed = handle.status().mayBeOlderCopy();
+    handle.publisher.needsChecks(log.recovery().report(image, state.highWatermark()));
+    if (wasUnconfirmed && !handle.status().mayBeOlderCopy()) {
       publish();
     }
   }
@@ -278,8 +278,8 @@ final class FollowerRole extends ReplicaRole {
     if (joins) {
       handle.counter().add(ReplicaCount.REASSIGNMENT_BYTES_IN, bytes);
     }
-    handle.behind = Math.max(0, fetched.response().highWatermark() - open.logEndOffset());
-    if (handle.behind == 0) {
+    handle.publisher.behind(Math.max(0, fetched.response().highWatermark() - open.logEndOffset()));
+    if (handle.status().behind() == 0) {
       requireCopyFlushed(true);
     }
     waitingFetchers.add(fetched.fetcher());
@@ -289,7 +289,7 @@ final class FollowerRole extends ReplicaRole {
     log.saveStart();
     log.flushWhenDue();
     fillGap();
-    chooseFetcher(bytes >= BACKLOG_RESPONSE_BYTES && handle.behind > 0);
+    chooseFetcher(bytes >= BACKLOG_RESPONSE_BYTES && handle.status().behind() > 0);
   }
 
   /** A follower that has had a backlog keeps its fetcher until it is in the ISR. */
@@ -608,7 +608,7 @@ final class FollowerRole extends ReplicaRole {
     }
     boolean hasNewStart = open.logStartOffset() > handle.view().log().logStartOffset();
     state.onTaken(response.highWatermark(), open.logEndOffset());
-    handle.behind = Math.max(0, response.highWatermark() - open.logEndOffset());
+    handle.publisher.behind(Math.max(0, response.highWatermark() - open.logEndOffset()));
     publish();
     log.saveStart();
     if (hasNewStart) {

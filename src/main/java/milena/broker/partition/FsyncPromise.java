@@ -133,7 +133,7 @@ final class FsyncPromise {
                 each ->
                     each instanceof ReplicaHandle replica
                         && isHere(replica)
-                        && replica.requiresFsync)
+                        && replica.status().requiresFsync())
             .filter(each -> !stored.topics().contains(each.id().topicId()))
             .map(each -> each.view().name().topic())
             .collect(Collectors.toUnmodifiableSet());
@@ -167,7 +167,10 @@ final class FsyncPromise {
     ClusterImage cluster = host.replication().cluster();
     return host.registry().all().stream()
         .filter(
-            each -> each instanceof ReplicaHandle replica && isHere(replica) && replica.fsyncsAll)
+            each ->
+                each instanceof ReplicaHandle replica
+                    && isHere(replica)
+                    && replica.status().fsyncsAll())
         .map(each -> each.id().topicId())
         .distinct()
         .filter(topicId -> fsyncsAll(host, cluster.topic(topicId)))
@@ -185,7 +188,7 @@ final class FsyncPromise {
       boolean isInDoubt =
           host.registry().find(new TopicIdPartition(topic.id(), index))
                   instanceof ReplicaHandle replica
-              ? isHere(replica) && !replica.fsyncsAll
+              ? isHere(replica) && !replica.status().fsyncsAll()
               : mayBeHere(partition.directoryOf(host.brokerId()));
       if (isInDoubt) {
         return false;

@@ -131,7 +131,7 @@ final class LeaderRole extends ReplicaRole {
       log.saveBegunEpoch();
     }
 
-    handle.electedNanos = handle.replica().nanoTime();
+    handle.publisher.electedNanos(handle.replica().nanoTime());
     this.safeEnd = log.needsFlush() ? open.durableEnd() : end;
     this.state =
         new LeaderState(
@@ -209,7 +209,8 @@ final class LeaderRole extends ReplicaRole {
   }
 
   private void showOutOfSync() {
-    handle.outOfSync = image.replicas().stream().filter(id -> !image.isr().contains(id)).toList();
+    handle.publisher.outOfSync(
+        image.replicas().stream().filter(id -> !image.isr().contains(id)).toList());
   }
 
   private void logIsrChange(PartitionImage decided) {
@@ -276,7 +277,7 @@ final class LeaderRole extends ReplicaRole {
   @Override
   ReplicaRole resign(Errors error) {
     ReplicaRole none = super.resign(error);
-    handle.outOfSync = List.of();
+    handle.publisher.outOfSync(List.of());
     if (log.isOpen() && handover.acknowledgedEnd() > state.highWatermark()) {
       log.recovery()
           .onReplacedEarly(new OffsetAndEpoch(handover.acknowledgedEnd(), state.leaderEpoch()));
@@ -577,7 +578,7 @@ final class LeaderRole extends ReplicaRole {
 
   /** A deletion waits for each live follower, and no message says that a broker has been fenced. */
   private void showChecks() {
-    handle.needsChecks = !state.isQuiet() || !deletions.isEmpty();
+    handle.publisher.needsChecks(!state.isQuiet() || !deletions.isEmpty());
   }
 
   @Override

@@ -75,7 +75,7 @@ final class LeaderTier implements LeaderRole.Tier {
     this.state = new TierState(leader.leaderEpoch(), work.settleMs());
     this.troubles = work.troublesOf(partition);
     this.endCheck = new RemoteEndCheck(role, leader.leaderEpoch(), work, troubles);
-    role.handle.listingWaits = listingWaits;
+    role.handle.publisher.listingWaits(listingWaits);
   }
 
   @Override
@@ -303,7 +303,7 @@ final class LeaderTier implements LeaderRole.Tier {
   }
 
   private void report(LocalLog local, long nowMs) {
-    role.handle.tierSizes = state.isDone() ? null : state.sizes(local);
+    role.handle.publisher.tierSizes(state.isDone() ? null : state.sizes(local));
     troubles.gaps(state.chain().gaps());
     boolean isUploading = call != null && task instanceof TierTask.Copy;
     LocalLog.Segment stalled = stall.follow(state.chain(), local, isUploading, nowMs);
@@ -332,7 +332,7 @@ final class LeaderTier implements LeaderRole.Tier {
     endCheck.end();
     troubles.resign();
     role.handle.stored = SegmentChain.UNLISTED;
-    role.handle.tierSizes = null;
-    role.handle.listingWaits = null;
+    role.handle.publisher.tierSizes(null);
+    role.handle.publisher.listingWaits(null);
   }
 }

@@ -273,7 +273,7 @@ public final class Replica {
     role.publish();
     log.saveStart();
     role.propose();
-    handle.mustScan = log.recovery().mustScan(image);
+    handle.publisher.mustScan(log.recovery().mustScan(image));
     handle.enter();
     log.updateFsyncPromise();
   }
@@ -411,7 +411,10 @@ public final class Replica {
 
   private void onTakeOver(TakeOver offer) throws IOException {
     // The target's checkpoints would no longer reveal an older copy.
-    if (!log.isOpen() || log.isBusy() || pendingDelete != null || handle.mayBeOlderCopy) {
+    if (!log.isOpen()
+        || log.isBusy()
+        || pendingDelete != null
+        || handle.status().mayBeOlderCopy()) {
       log.compaction().cancel(); // its result would stay behind
       offer.replyTo().tell(TakeOver.Result.NOT_YET);
       return;

@@ -68,13 +68,13 @@ final class ReplicaCompaction {
     replaced = new ReplacedSegments();
 
     if (opened != null) {
-      handle.uncompactable = false;
+      handle.publisher.uncompactable(false);
       notedEnd = opened.cleanup().cleanedUpTo();
     }
   }
 
   void onDamageTruncated() throws IOException {
-    handle.uncompactable = false;
+    handle.publisher.uncompactable(false);
     lowerCheckpoint();
   }
 
@@ -92,7 +92,7 @@ final class ReplicaCompaction {
 
   /** Starts a compaction while none is running; false when there is too little to gain. */
   boolean start(ReplicaRole role, Confirmed settings) throws IOException {
-    if (handle.uncompactable) {
+    if (handle.status().uncompactable()) {
       return false;
     }
     host.compactions().began(host.nowMs());
@@ -237,7 +237,7 @@ final class ReplicaCompaction {
       return; // the keys' source reports it, and the next turn retries
     }
     if (!(failure instanceof IOException error)) {
-      handle.uncompactable = true;
+      handle.publisher.uncompactable(true);
       LOG.error("Stopped compacting {} after an unexpected error.", handle, failure);
       return;
     }
@@ -246,7 +246,7 @@ final class ReplicaCompaction {
     }
     String why = FileErrors.describe(error);
     if (error instanceof DamagedLogException || error instanceof NoSuchFileException) {
-      handle.uncompactable = true;
+      handle.publisher.uncompactable(true);
       handle.suspectDamage();
       LOG.error("Stopped compacting {}, which can't be read: {}", handle, why);
     } else {

@@ -45,12 +45,12 @@ final class ReplicaFsync {
   void update(PartitionLog log, boolean isIntact) {
     boolean isRequired = log.config().flush().messages() <= 1;
     mayBeBound |= isRequired;
-    handle.requiresFsync = isRequired;
+    handle.publisher.requiresFsync(isRequired);
     unsyncedEnd = isRequired ? Math.min(unsyncedEnd, log.writtenEndOffset()) : Long.MAX_VALUE;
     boolean fsyncsAll =
         log.durableEnd() >= unsyncedEnd && isIntact && host.registry().find(handle.id()) == handle;
-    if (fsyncsAll != handle.fsyncsAll) {
-      handle.fsyncsAll = fsyncsAll;
+    if (fsyncsAll != handle.status().fsyncsAll()) {
+      handle.publisher.fsyncsAll(fsyncsAll);
       handle.directory().fsyncPromise.requestUpdate(host);
     }
   }

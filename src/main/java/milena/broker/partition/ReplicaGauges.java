@@ -239,16 +239,16 @@ public record ReplicaGauges(
         sizes.merge(topic, view.log().sizeInBytes(), Long::sum);
       }
       if (handle instanceof ReplicaHandle replica) {
-        uncompactable += replica.uncompactable ? 1 : 0;
+        uncompactable += replica.status().uncompactable() ? 1 : 0;
         if (replica.isCompacted()) {
-          CompactionBacklog backlog = replica.compactionBacklog;
+          CompactionBacklog backlog = replica.notes.compactionBacklog;
           compactionDelayMs = Math.max(compactionDelayMs, nowMs - backlog.deadlineMs());
           dirtyRatio = Math.max(dirtyRatio, backlog.dirtyRatio());
         }
         if (!view.leading()) {
-          maxLag = Math.max(maxLag, replica.behind);
+          maxLag = Math.max(maxLag, replica.status().behind());
           if (labels != null) {
-            samples.add(LAG, replica.behind, FOLLOWERS, labels[0], labels[1]);
+            samples.add(LAG, replica.status().behind(), FOLLOWERS, labels[0], labels[1]);
           }
         }
       }

@@ -1,20 +1,16 @@
 package milena.broker.partition;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import milena.broker.partition.PartitionReplica.BecomeReplica;
 import milena.broker.partition.PartitionReplica.FollowerFetched;
 import milena.common.TopicIdPartition;
-import milena.common.config.LogConfig;
 import milena.log.LogView;
 import milena.log.PartitionLog;
-import milena.log.compaction.CompactionBacklog;
 import milena.metadata.BrokerImage;
 import milena.metadata.ClusterImage;
 import milena.metadata.PartitionImage;
@@ -25,7 +21,6 @@ import milena.replication.Handover;
 import milena.tiering.core.FollowersAwaitingListing;
 import milena.tiering.core.SegmentChain;
 import milena.tiering.core.TierResult;
-import milena.tiering.core.TierSizes;
 import milena.tiering.core.TieredPartition;
 import milena.tiering.runtime.StoreCall;
 import milena.tiering.runtime.cache.TierCache;
@@ -33,17 +28,18 @@ import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes a replica's state. Only the replica's actor writes it, and any thread reads it. */
+/**
+ * Connects a replica's actor with other threads. The actor publishes one immutable {@link
+ * ReplicaStatus}. Other threads change only the watchers, the {@link #notes} and the {@link
+ * #handover}.
+ */
 final class ReplicaHandle implements PartitionHandle {
-  private static final long READ_ERROR_LOG_NANOS = 60_000_000_000L;
-
   /**
    * Once new records pass a waiting consumer's position, only an epoch check can keep it from
    * skipping them. So it resets after a short wait, as it does at once with Kafka.
    */
   private static final long VERIFICATION_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final AtomicLong nextReadErrorNanos;
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaHandle.class);
 
   private final TopicIdPartition id;
@@ -53,90 +49,42 @@ final class ReplicaHandle implements PartitionHandle {
   /** Set by the first decision, before other threads can find the replica. */
   private ReplicaCounter counter;
 
-  private volatile ReplicaDirectory directory;
-  private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet(1);
-  private volatile PartitionView view;
+  // Only for the replica's actor.
 
-  /** When this replica last became the leader. */
-  volatile long electedNanos;
+  final StatusPublisher publisher = new StatusPublisher();
 
-  final Handover handover = new Handover();
-
-  /** Records below this offset are on disk. */
-  volatile long recoveryPoint;
-
-  /**
-   * The view whose high watermark was last noted for the checkpoint; only for {@link
-   * ReplicaUpkeep}.
-   */
-  volatile PartitionView checkpointed;
-
-  /**
-   * Whether the log was opened incomplete, and has neither agreed with a leader's since nor led.
-   */
-  volatile boolean mayBeOlderCopy;
-
-  /** Whether the replica has fsynced all that it has acknowledged, and will go on doing so. */
-  volatile boolean fsyncsAll;
-
-  /** Whether its settings ask for that. */
-  volatile boolean requiresFsync;
-
-  /** Whether the replica needs periodic checks, whichever brokers are up. */
-  volatile boolean needsChecks;
-
-  /** The followers outside this leader's ISR. They need no checks while their brokers are down. */
-  volatile List<Integer> outOfSync = List.of();
-
-  /** The topic's settings if they ask for compaction; else null. */
-  volatile LogConfig compactedBy;
-
-  /** What awaited compaction at the last check; only {@link UpkeepTasks} writes it. */
-  volatile CompactionBacklog compactionBacklog = CompactionBacklog.NONE;
-
-  /** Whether compaction of the log has stopped after an error. */
-  volatile boolean uncompactable;
-
-  /** Whether the repair of a damaged replica waits for a scan of this one. */
-  volatile boolean mustScan;
-
-  private volatile boolean suspectsDamage;
-
-  /** The remote segments that the next views show; only for the replica's actor. */
+  /** The remote segments that the next views show. */
   SegmentChain stored = SegmentChain.UNLISTED;
 
   /**
-   * A deletion in remote storage that has outlasted its role, or null; only for the replica's
-   * actor. The next role waits for it: within one leader epoch, a new upload has the name of the
-   * old one.
+   * A deletion in remote storage that has outlasted its role, or null. The next role waits for it:
+   * within one leader epoch, a new upload has the name of the old one.
    */
   StoreCall lateDeletion;
 
-  /** Null unless the replica leads and uses remote storage. */
-  volatile TierSizes tierSizes;
+  // Changed by other threads.
 
-  /** Null unless the replica leads and may use remote storage. */
-  volatile FollowersAwaitingListing listingWaits;
-
-  /** How many committed records this follower lacked after its last fetch. */
-  volatile long behind;
-
-  /** The log starts of the followers that have deleted more than this leader; usually none. */
-  private volatile Map<Integer, Long> laterStarts = Map.of();
+  private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet(1);
+  final ReplicaNotes notes;
+  final Handover handover = new Handover();
 
   ReplicaHandle(TopicIdPartition id, ReplicaRuntime replica, ReplicaHost host) {
     this.id = id;
     this.replica = replica;
     this.host = host;
-    this.nextReadErrorNanos = new AtomicLong(replica.nanoTime());
+    this.notes = new ReplicaNotes(replica.nanoTime());
+  }
+
+  ReplicaStatus status() {
+    return publisher.current();
   }
 
   /** Takes the name and the directory from the controller's first decision. */
   void begin(BecomeReplica first) {
     PartitionImage image = first.image();
     counter = host.counters().enter(first.topicName());
-    directory = first.directory();
-    view =
+    publisher.directory(first.directory());
+    publisher.view(
         new PartitionView(
             id,
             new TopicPartition(first.topicName(), id.partition()),
@@ -150,7 +98,7 @@ final class ReplicaHandle implements PartitionHandle {
             SegmentChain.UNLISTED,
             false,
             false,
-            DueOffset.NO_DELAY);
+            DueOffset.NO_DELAY));
   }
 
   /** Registers the replica, so that requests find it. */
@@ -159,7 +107,7 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   TopicPartition name() {
-    return view.name();
+    return view().name();
   }
 
   /** The partition as remote storage names it. */
@@ -174,6 +122,7 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public boolean isOffline() {
+    PartitionView view = view();
     return view != null && view.offline();
   }
 
@@ -189,7 +138,8 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public boolean hasBacklog() {
-    return view().leading() && handover.hasBacklog(view().leaderEpoch());
+    PartitionView view = view();
+    return view.leading() && handover.hasBacklog(view.leaderEpoch());
   }
 
   @Override
@@ -200,7 +150,7 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public PartitionView view() {
-    return view;
+    return status().view();
   }
 
   @Override
@@ -210,19 +160,20 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public ReplicaDirectory directory() {
-    return directory;
+    return status().directory();
   }
 
   @Override
   public boolean mayHaveSuccessor() {
-    return view.leading() && host.settings().hasLapsed(host.nowMs());
+    return view().leading() && host.settings().hasLapsed(host.nowMs());
   }
 
   @Override
   public boolean mayLackCommitted() {
+    ReplicaStatus status = status();
     // After a clean shutdown, the checkpoints would have revealed a lost tail.
-    if (directory.cleanStopEpoch().isPresent()
-        || replica.nanoTime() - electedNanos >= VERIFICATION_TIMEOUT_NANOS) {
+    if (status.directory().cleanStopEpoch().isPresent()
+        || replica.nanoTime() - status.electedNanos() >= VERIFICATION_TIMEOUT_NANOS) {
       return false;
     }
     ClusterImage cluster = host.replication().cluster();
@@ -230,7 +181,7 @@ final class ReplicaHandle implements PartitionHandle {
     if (partition != null && !partition.isr().contains(host.brokerId())) {
       return true; // a follower has taken over, and clients may not know that yet
     }
-    PartitionView now = view;
+    PartitionView now = status.view();
     boolean hasCommitted = now.log().epochOfOffset(now.highWatermark() - 1) == now.leaderEpoch();
     return !hasCommitted
         && partition != null
@@ -241,10 +192,11 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public boolean awaitsFollowers() {
-    if (needsChecks) {
+    ReplicaStatus status = status();
+    if (status.needsChecks()) {
       return true;
     }
-    for (int follower : outOfSync) {
+    for (int follower : status.outOfSync()) {
       BrokerImage broker = host.replication().cluster().brokers().get(follower);
       if (broker != null && !broker.fenced()) {
         return true;
@@ -255,38 +207,32 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public boolean isCompacted() {
-    return compactedBy != null;
+    return status().compactedBy() != null;
   }
 
   @Override
   public boolean shouldLogReadError() {
-    long now = replica.nanoTime();
-    long next = nextReadErrorNanos.get();
-    return now - next >= 0 && nextReadErrorNanos.compareAndSet(next, now + READ_ERROR_LOG_NANOS);
+    return notes.shouldLogReadError(replica.nanoTime());
   }
 
   @Override
   public void suspectDamage() {
-    suspectsDamage = true;
+    notes.suspectsDamage.set(true);
   }
 
   @Override
   public boolean takeScanRequest() {
-    if (suspectsDamage) {
-      suspectsDamage = false;
-      return true;
-    }
-    return mustScan;
+    return notes.suspectsDamage.getAndSet(false) || status().mustScan();
   }
 
   @Override
   public boolean isDeletedAt(int follower, long offset) {
-    return offset < laterStarts.getOrDefault(follower, -1L);
+    return offset < status().laterStarts().getOrDefault(follower, -1L);
   }
 
   @Override
   public boolean listsFirstFor(int follower) {
-    FollowersAwaitingListing waits = listingWaits;
+    FollowersAwaitingListing waits = status().listingWaits();
     boolean mustWait = waits != null && waits.mustWait(follower, host.nowMs());
     if (mustWait) {
       replica.tell(PartitionReplica.Tick.TIER);
@@ -296,24 +242,25 @@ final class ReplicaHandle implements PartitionHandle {
 
   @Override
   public long listedEndFor(int follower) {
-    FollowersAwaitingListing waits = listingWaits;
-    return waits != null && waits.isListedFor(follower) ? view.stored().tieredEnd() : -1;
+    FollowersAwaitingListing waits = status().listingWaits();
+    return waits != null && waits.isListedFor(follower) ? view().stored().tieredEnd() : -1;
   }
 
   /** A follower has reported its log start. */
   void followerStartsAt(int follower, long logStart) {
-    boolean isLater = logStart > view.log().logStartOffset();
+    Map<Integer, Long> laterStarts = status().laterStarts();
+    boolean isLater = logStart > view().log().logStartOffset();
     if (isLater
         ? laterStarts.getOrDefault(follower, -1L) != logStart
         : laterStarts.containsKey(follower)) {
       Map<Integer, Long> starts = new HashMap<>(laterStarts);
       starts.compute(follower, (same, before) -> isLater ? logStart : null);
-      laterStarts = Map.copyOf(starts);
+      publisher.laterStarts(Map.copyOf(starts));
     }
   }
 
   void moved(ReplicaDirectory to) {
-    directory = to;
+    publisher.directory(to);
   }
 
   @Override
@@ -362,7 +309,7 @@ final class ReplicaHandle implements PartitionHandle {
   }
 
   private void publish(PartitionView published) {
-    view = published;
+    publisher.view(published);
     if (!watchers.isEmpty()) {
       for (Watcher watcher : watchers) {
         try {
@@ -389,7 +336,7 @@ final class ReplicaHandle implements PartitionHandle {
    * so that requests get the right error.
    */
   void stepDown(boolean offline) {
-    publish(view.stepDown(offline));
+    publish(view().stepDown(offline));
     if (offline) {
       enter();
     }
@@ -397,7 +344,7 @@ final class ReplicaHandle implements PartitionHandle {
 
   /** Unregisters the replica and tells its watchers. */
   void leave() {
-    if (view == null) {
+    if (view() == null) {
       return;
     }
     host.registry().leave(this);
@@ -415,6 +362,6 @@ final class ReplicaHandle implements PartitionHandle {
   /** The name in log lines; before the first decision, the id. */
   @Override
   public String toString() {
-    return String.valueOf(view == null ? id : name());
+    return String.valueOf(view() == null ? id : name());
   }
 }

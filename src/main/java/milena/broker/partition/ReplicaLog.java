@@ -232,12 +232,12 @@ final class ReplicaLog {
     fsync.onNewLog();
     savedStart = log.logStartOffset();
     savingStart = savedStart;
-    handle.recoveryPoint = log.recoveryPoint();
+    handle.publisher.recoveryPoint(log.recoveryPoint());
   }
 
   void reconfigure(LogConfig config) {
     log.reconfigure(config);
-    handle.compactedBy = config.compaction().enabled() ? config : null;
+    handle.publisher.compactedBy(config.compaction().enabled() ? config : null);
     updateFsyncPromise();
     scheduleFlush();
   }
@@ -314,7 +314,7 @@ final class ReplicaLog {
 
   private void closed(long recoveryPoint) {
     boolean isLower = committedEnd < handle.directory().highWatermark(handle.name());
-    if (!handle.mayBeOlderCopy && (isLower || !log.hasUnflushedTruncation())) {
+    if (!handle.status().mayBeOlderCopy() && (isLower || !log.hasUnflushedTruncation())) {
       handle
           .directory()
           .noteHighWatermark(handle.name(), log.topicId(), committedEnd, log.epochs());
@@ -376,8 +376,8 @@ final class ReplicaLog {
     }
     compaction.lowerCheckpoint();
     long safe = log.recoveryPoint();
-    if (safe < handle.recoveryPoint) {
-      handle.recoveryPoint = safe;
+    if (safe < handle.status().recoveryPoint()) {
+      handle.publisher.recoveryPoint(safe);
       handle.directory().lower(Checkpoint.RECOVERY_POINT, log.name(), safe);
     }
   }
@@ -531,7 +531,7 @@ final class ReplicaLog {
     }
     log.flushed(forced.flush(), host.nowMs());
     updateFsyncPromise();
-    handle.recoveryPoint = log.recoveryPoint();
+    handle.publisher.recoveryPoint(log.recoveryPoint());
     if (forced.flush().hasRolledSegment()) {
       // Saved within seconds, so that a start after a crash doesn't read the segment.
       note(Checkpoint.RECOVERY_POINT, log.recoveryPoint());

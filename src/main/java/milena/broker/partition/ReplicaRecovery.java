@@ -79,7 +79,7 @@ final class ReplicaRecovery {
                 SegmentGaps.batchesEnd(log.get().view()),
                 found.missing(),
                 false);
-    handle.mayBeOlderCopy = state.mayBeOlderCopy();
+    handle.publisher.mayBeOlderCopy(state.mayBeOlderCopy());
     scannedDamage = -1;
     fitsMetadata = false;
     if (isIntact()) {
@@ -97,10 +97,10 @@ final class ReplicaRecovery {
     if (state.equals(before)) {
       return;
     }
-    handle.mayBeOlderCopy = state.mayBeOlderCopy();
+    handle.publisher.mayBeOlderCopy(state.mayBeOlderCopy());
     if (state instanceof Intact) {
       // Not before: after a restart, only the mark shows that the last records may be uncommitted.
-      if (handle.requiresFsync) {
+      if (handle.status().requiresFsync()) {
         IncompleteMark.removeDurably(log.get().directory());
       } else {
         IncompleteMark.remove(log.get().directory());

@@ -70,7 +70,7 @@ final class ReplicaRetention {
     }
     OffsetRange offsets = log.cleanup().offsetsOf(plan);
     DeletedSegments deleted = log.cleanup().delete(plan, nowMs);
-    handle.uncompactable = false; // what stopped compaction may be gone
+    handle.publisher.uncompactable(false); // what stopped compaction may be gone
     DecisionLog.DELETED_SEGMENTS.log(
         "Deleted {} segments of {} with offsets {} to {}: {}.",
         plan.segmentCount(),

@@ -97,7 +97,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   /** Consumers and compaction must not take the records of an older copy for committed. */
   final long confirmedHighWatermark() {
-    return handle.mayBeOlderCopy
+    return handle.status().mayBeOlderCopy()
         ? Math.min(log.get().localStartOffset(), highWatermark())
         : highWatermark();
   }
@@ -134,7 +134,7 @@ sealed class ReplicaRole permits LeaderRole, FollowerRole {
 
   /** Sends the controller what is due: a change of the ISR, or the report of a log. */
   void propose() throws IOException {
-    handle.needsChecks = false;
+    handle.publisher.needsChecks(false);
   }
 
   /** Prepares a {@link milena.replication.Handover}. */

@@ -63,7 +63,8 @@ public record TierGauges(PartitionRegistry registry) implements Metrics.Source {
     long[] all = new long[Sum.values().length];
     Map<String, long[]> topics = new TreeMap<>();
     for (PartitionHandle handle : registry.all()) {
-      TierSizes sizes = handle instanceof ReplicaHandle replica ? replica.tierSizes : null;
+      TierSizes sizes =
+          handle instanceof ReplicaHandle replica ? replica.status().tierSizes() : null;
       if (sizes == null) {
         continue;
       }

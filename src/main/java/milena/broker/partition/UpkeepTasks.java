@@ -34,7 +34,7 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
       case RETENTION -> tellAll(PartitionReplica.Tick.RETENTION);
       case TIER ->
           forEach(
-              each -> each.tierSizes != null,
+              each -> each.status().tierSizes() != null,
               each -> each.replica().tell(PartitionReplica.Tick.TIER));
       case PRODUCERS -> tellAll(PartitionReplica.Tick.PRODUCERS);
       case COMPACTION -> {
@@ -50,7 +50,10 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
       case HIGH_WATERMARKS -> {
         long flushUntilMs = host.nowMs() + FLUSH_MS_MAX;
         forEach(
-            each -> each.view() != each.checkpointed && !each.isOffline() && !each.mayBeOlderCopy,
+            each ->
+                each.view() != each.notes.checkpointed
+                    && !each.isOffline()
+                    && !each.status().mayBeOlderCopy(),
             each -> noteHighWatermark(each, flushUntilMs));
         // Without its epoch, a high watermark would vouch for any records below it.
         onDisk(
@@ -71,11 +74,12 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
 
   /** Measures the backlog here, because the replica may wait for hours for its turn. */
   private void checkCompaction(ReplicaHandle replica) {
-    LogConfig config = replica.compactedBy;
-    PartitionView view = replica.view();
+    ReplicaStatus status = replica.status();
+    LogConfig config = status.compactedBy();
+    PartitionView view = status.view();
     try {
       if (config != null) {
-        replica.compactionBacklog =
+        replica.notes.compactionBacklog =
             view.log().compactionBacklog(config, view.lastStableOffset(), host.nowMs());
       }
     } catch (IOException e) {
@@ -125,7 +129,7 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
     }
     directory.noteHighWatermark(
         view.name(), replica.id().topicId(), view.highWatermark(), view.log().epochs());
-    replica.checkpointed = view;
+    replica.notes.checkpointed = view;
   }
 
   private void note(ReplicaHandle replica, Checkpoint checkpoint) {
@@ -133,7 +137,8 @@ public record UpkeepTasks(ReplicaHost host, ReplicaDirectory directory) {
     switch (checkpoint) {
       case LOG_START ->
           directory.note(checkpoint, name, () -> replica.view().log().logStartOffset());
-      case RECOVERY_POINT -> directory.note(checkpoint, name, () -> replica.recoveryPoint);
+      case RECOVERY_POINT ->
+          directory.note(checkpoint, name, () -> replica.status().recoveryPoint());
       default -> {} // the replica notes the cleaner offset after each compaction
     }
   }

@@ -464,7 +464,7 @@ public class PartitionReplicaTest extends ReplicaFixture {
     for (int i = 0; i < 200; i++) {
       assertEquals(i, responses.get(i).await().baseOffset());
       ReplicaHandle hosted = (ReplicaHandle) node.registry.find(Replicas.id(0));
-      assertTrue(hosted.recoveryPoint > i);
+      assertTrue(hosted.status().recoveryPoint() > i);
     }
     assertEquals(200, node.view(0).highWatermark());
   }
@@ -500,7 +500,8 @@ public class PartitionReplicaTest extends ReplicaFixture {
             Duration.ofSeconds(20),
             () -> {
               assertEquals(
-                  offset, ((ReplicaHandle) node.registry.find(Replicas.id(0))).recoveryPoint);
+                  offset,
+                  ((ReplicaHandle) node.registry.find(Replicas.id(0))).status().recoveryPoint());
               return null;
             });
   }
@@ -518,7 +519,9 @@ public class PartitionReplicaTest extends ReplicaFixture {
           new PartitionReplica.Fetched(
               1, offset, response, batch, new ResponseMemory(() -> {}), fetcher.ref()::tell));
       assertEquals(offset + 1, fetcher.expectMessageClass(Position.class).offset());
-      assertEquals(offset + 1, ((ReplicaHandle) node.registry.find(Replicas.id(0))).recoveryPoint);
+      assertEquals(
+          offset + 1,
+          ((ReplicaHandle) node.registry.find(Replicas.id(0))).status().recoveryPoint());
     }
   }
 

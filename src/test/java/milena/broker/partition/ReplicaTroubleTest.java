@@ -124,7 +124,7 @@ public class ReplicaTroubleTest extends JUnitSuite {
     Files.delete(partition.resolve("00000000000000000001.log"));
     node.host.compactions().ask(node.awaitHandle(0).replica());
     ReplicaHandle handle = (ReplicaHandle) node.awaitHandle(0);
-    await(() -> handle.uncompactable);
+    await(() -> handle.status().uncompactable());
     assertEquals(Errors.NONE, append(leader, "later").await().error());
   }
 
