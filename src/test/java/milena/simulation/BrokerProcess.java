@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import milena.broker.controller.Stalls;
+import milena.broker.integrity.StorageWatch;
 import milena.broker.partition.FetcherCommand;
 import milena.broker.partition.GroupCommit;
 import milena.broker.partition.LeaderReleases;
@@ -44,12 +45,13 @@ import milena.record.KeySource;
 import milena.replication.SettingsLease;
 import milena.streams.Subscription;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** Wires the production classes of one run of a broker to simulated time, threads and messages. */
 final class BrokerProcess implements ImageSource {
   static final BrokerConfig CONFIG =
       TestSettings.broker(Map.of("producer.id.expiration.ms", Integer.MAX_VALUE));
-  private static final EffectiveSettings SETTINGS = new EffectiveSettings(CONFIG, null);
+  static final EffectiveSettings SETTINGS = new EffectiveSettings(CONFIG, null);
 
   final Directories directories;
   final PreviousStop previousStop;
@@ -65,6 +67,7 @@ final class BrokerProcess implements ImageSource {
   private final SimulatedBroker broker;
   private final ReplicationWorld world;
   private final UpkeepTasks upkeep;
+  private final StorageWatch storage;
   private final GroupCommit groupCommit;
   private final List<Runnable> blockingWork = new ArrayList<>();
 
@@ -73,7 +76,7 @@ final class BrokerProcess implements ImageSource {
 
   private final SettingsLease lease = new SettingsLease();
   private ClusterImage image = ClusterImage.EMPTY;
-  private LogConfig config;
+  private final Map<ReplicaDriver, LogConfig> configs = new HashMap<>();
   private final Stalls.Wait writing;
   private final Queue<Runnable> diskQueue = new ArrayDeque<>();
   private final Map<Integer, Stalls.Wait> linkChecks = new HashMap<>();
@@ -109,6 +112,7 @@ final class BrokerProcess implements ImageSource {
             Optional.ofNullable(calls).map(store -> store.work(problems)));
     this.leaderships = new LeaderReleases(host);
     this.upkeep = new UpkeepTasks(host, directory);
+    this.storage = new StorageWatch(host.registry(), List.of(directory), problems, 1_000);
     host.settings()
         .follow(world.bug == Bug.EXPIRE_AFTER_A_ROLLBACK ? new WithoutRollback() : this, SETTINGS);
     // Small files are overwritten often.
@@ -122,7 +126,12 @@ final class BrokerProcess implements ImageSource {
     broker.repeat(500, () -> upkeep.run(Task.HIGH_WATERMARKS));
     broker.repeat(3_000, () -> upkeep.run(Task.LOG_STARTS));
     broker.repeat(3_000, () -> upkeep.run(Task.RECOVERY_POINTS));
-    broker.repeat(calls == null ? 1_500 : 300, () -> upkeep.run(Task.RETENTION));
+    broker.repeat(
+        calls == null && world.compaction == null ? 1_500 : 300, () -> upkeep.run(Task.RETENTION));
+    if (world.compaction != null) {
+      broker.repeat(400, () -> upkeep.run(Task.COMPACTION));
+      broker.repeat(1_000, () -> watchStorage(0));
+    }
     if (calls != null) {
       broker.repeat(200, () -> upkeep.run(Task.TIER));
       if (!world.has(TierBug.EXPIRE_WHILE_ISOLATED)) {
@@ -130,6 +139,11 @@ final class BrokerProcess implements ImageSource {
         broker.repeat(70, this::renewLease);
       }
     }
+  }
+
+  /** Runs a round of the scans and of the cleanup of set-aside records, as if it were later. */
+  void watchStorage(long laterMs) {
+    storage.check(image, broker.nowMs() + laterMs);
   }
 
   /** What the next heartbeat reports. It also stands for the timers of the probes. */
@@ -243,10 +257,12 @@ final class BrokerProcess implements ImageSource {
   void onImage(ClusterImage now) {
     ClusterImage before = image;
     image = now;
-    if (config == null
-        || !now.config(ReplicationWorld.CONFIG).equals(before.config(ReplicationWorld.CONFIG))) {
-      config = SETTINGS.topic(now, "t");
-      broker.replicas().forEach(replica -> replica.tell(new Reconfigure(config)));
+    for (ReplicaDriver replica : broker.replicas()) {
+      ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, replica.topic());
+      if (!configs.containsKey(replica) || !now.config(topic).equals(before.config(topic))) {
+        configs.put(replica, SETTINGS.topic(now, replica.topic()));
+        replica.tell(new Reconfigure(configs.get(replica)));
+      }
     }
     if (before == ClusterImage.EMPTY) {
       Predicate<TopicIdPartition> isOnDisk =
@@ -267,7 +283,8 @@ final class BrokerProcess implements ImageSource {
       PartitionImage partition = image.partition(replica.name());
       if (partition != null) {
         boolean isNew = partition.leaderEpoch() == 0 && partition.elr().isEmpty();
-        replica.onDecided(partition, config, !isNew && lacksDirectory.test(replica.name()));
+        replica.onDecided(
+            partition, configs.get(replica), !isNew && lacksDirectory.test(replica.name()));
       }
     }
   }
@@ -291,9 +308,9 @@ final class BrokerProcess implements ImageSource {
 
   private void tellFetcher(FetcherCommand command) {
     if (command instanceof FetcherCommand.Follow follow) {
-      broker.replica(follow.position().id().partition()).fetcher.follow(follow);
+      broker.replica(ReplicationWorld.numberOf(follow.position().id())).fetcher.follow(follow);
     } else if (command instanceof FetcherCommand.Unfollow unfollow) {
-      broker.replica(unfollow.id().partition()).fetcher.unfollow();
+      broker.replica(ReplicationWorld.numberOf(unfollow.id())).fetcher.unfollow();
     }
   }
 

@@ -94,6 +94,10 @@ final class Network {
     cut.clear();
   }
 
+  void becomeFaulty() {
+    faulty = true;
+  }
+
   void becomeReliable() {
     faulty = false;
     cut.clear();

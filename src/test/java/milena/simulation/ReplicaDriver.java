@@ -94,12 +94,16 @@ final class ReplicaDriver {
     this.partition = partition;
     this.world = world;
     this.invariants = world.invariants(partition);
-    this.files = new SegmentFiles(broker, "t-" + partition);
+    this.files = new SegmentFiles(broker, ReplicationWorld.topicPartition(partition).toString());
     this.fetcher = new SimulatedFetcher(this, world);
   }
 
   TopicIdPartition name() {
     return ReplicationWorld.name(partition);
+  }
+
+  String topic() {
+    return ReplicationWorld.topicPartition(partition).topic();
   }
 
   /** Null unless the replica has opened its log, or has failed to. */
@@ -159,7 +163,7 @@ final class ReplicaDriver {
     if (now.replicas().contains(id)) {
       hasFoundNoDirectory |= wasMissing;
       running = running == null ? new Mailbox() : running;
-      tell(new BecomeReplica("t", shown(now), config, broker.process().directory, wasMissing));
+      tell(new BecomeReplica(topic(), shown(now), config, broker.process().directory, wasMissing));
     } else if (running != null) {
       isLeaving = true;
       tell(
@@ -207,7 +211,11 @@ final class ReplicaDriver {
             "%s after %s",
             this, message instanceof Tick ? message : message.getClass().getSimpleName());
       }
-      invariants.published(this, before, logBefore, message instanceof DeleteRecords);
+      if (world.compaction == null) {
+        invariants.published(this, before, logBefore, message instanceof DeleteRecords);
+      } else {
+        world.compaction.published(this, before);
+      }
       if (world.delays != null) {
         world.delays.published(this);
       }
@@ -337,8 +345,13 @@ final class ReplicaDriver {
                     leads() ? "leads" : "follows " + view.leaderId(),
                     view.leaderEpoch(),
                     view.highWatermark());
-    return "t-%d@%d (%d/%d to %d, %s)"
+    return "%s@%d (%d/%d to %d, %s)"
         .formatted(
-            partition, id, log.logStartOffset(), log.localStartOffset(), log.logEndOffset(), role);
+            ReplicationWorld.topicPartition(partition),
+            id,
+            log.logStartOffset(),
+            log.localStartOffset(),
+            log.logEndOffset(),
+            role);
   }
 }

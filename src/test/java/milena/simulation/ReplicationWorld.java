@@ -25,9 +25,11 @@ import milena.metadata.recovery.RecoveryState;
 import milena.metadata.recovery.RecoveryState.Comparison;
 import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.record.BatchBuilder;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 
 /**
  * Brokers with a few partitions, a quorum of controllers and a network between them, on one thread
@@ -39,6 +41,11 @@ final class ReplicationWorld {
 
   static final ConfigResource CONFIG = new ConfigResource(ConfigResource.Type.TOPIC, "t");
   static final boolean TRACING = Boolean.getBoolean("simulation.trace");
+
+  /** The numbers of the internal topics' partitions, which follow the two of the topic "t". */
+  static final int TRANSACTIONS = 2;
+
+  static final int OFFSETS = 3;
 
   /** The topic has a delay if the seed is a multiple of this, which happens in every scenario. */
   static final int DELAYED_ONE_IN = 9;
@@ -92,6 +99,12 @@ final class ReplicationWorld {
 
   /** Null unless the topic has a delay. */
   DelayInvariants delays;
+
+  /** Null unless the logs are compacted. These checks then replace those of single records. */
+  CompactionInvariants compaction;
+
+  /** Starts what a scenario adds to each run of a broker. */
+  Consumer<SimulatedBroker> onBrokerStart = broker -> {};
 
   private final List<Invariants> invariants = new ArrayList<>();
   private final List<List<ReplicaDriver>> replicas = new ArrayList<>();
@@ -198,12 +211,19 @@ final class ReplicationWorld {
   /** Creates a world for a script: one partition on all brokers, and no clients or faults. */
   ReplicationWorld(
       long seed, int brokerCount, Map<String, String> topicSettings, Patience patience) {
-    this(seed, brokerCount, topicSettings, patience, Bug.NONE, TierBug.NONE);
+    this(seed, Size.of(brokerCount), topicSettings, patience, Bug.NONE, TierBug.NONE);
+  }
+
+  /** At first, the brokers with the lowest ids have the replicas. */
+  record Size(int brokers, int replicas, int partitions) {
+    static Size of(int brokers) {
+      return new Size(brokers, brokers, 1);
+    }
   }
 
   ReplicationWorld(
       long seed,
-      int brokerCount,
+      Size size,
       Map<String, String> topicSettings,
       Patience patience,
       Bug bug,
@@ -222,21 +242,39 @@ final class ReplicationWorld {
     this.losesMarkers = !requiresFsync;
     this.restless = false;
     this.fetchBytes = 5_000;
-    this.slowResponses = 0;
+    this.slowResponses = 20;
     this.favourite = 0;
     this.rollbacks = null;
     this.happenings = new Happenings(new Random(seed));
     this.tiering = isTiered ? new SimulatedTiering(this, tierBug) : null;
     this.network = new Network(happenings, 1);
     network.becomeReliable();
-    invariants.add(new Invariants(this, 0));
+    IntStream.range(0, size.partitions()).forEach(i -> invariants.add(new Invariants(this, i)));
     this.quorum = new SimulatedQuorum(this);
     this.powerLosses = new PowerLosses(this);
-    List<Integer> members = IntStream.rangeClosed(1, brokerCount).boxed().toList();
-    members.forEach(id -> brokers.add(new SimulatedBroker(id, this)));
-    replicas.add(brokers.stream().map(broker -> broker.replica(0)).toList());
+    IntStream.rangeClosed(1, size.brokers())
+        .forEach(i -> brokers.add(new SimulatedBroker(i, this)));
+    IntStream.range(0, size.partitions())
+        .forEach(i -> replicas.add(brokers.stream().map(broker -> broker.replica(i)).toList()));
     brokers.forEach(broker -> broker.startIn(0));
-    createTopic(members);
+    createTopic(IntStream.rangeClosed(1, size.replicas()).boxed().toList());
+  }
+
+  /** Whether messages get lost, and threads and remote storage are slow. */
+  void setFaulty(boolean isFaulty) {
+    faulty = isFaulty;
+    if (isFaulty) {
+      network.becomeFaulty();
+    } else {
+      network.becomeReliable();
+    }
+  }
+
+  Map<String, String> internalTopicSettings() {
+    Map<String, String> settings = topicSettings();
+    settings.put("cleanup.policy", "compact");
+    settings.put("internal.segment.bytes", "800");
+    return settings;
   }
 
   Map<String, String> topicSettings() {
@@ -333,7 +371,23 @@ final class ReplicationWorld {
   }
 
   static TopicIdPartition name(int partition) {
-    return new TopicIdPartition(TOPIC, partition);
+    return partition < TRANSACTIONS
+        ? new TopicIdPartition(TOPIC, partition)
+        : new TopicIdPartition(new Uuid(10, partition), 0);
+  }
+
+  static TopicPartition topicPartition(int partition) {
+    return switch (partition) {
+      case TRANSACTIONS -> new TopicPartition(Topic.TRANSACTION_STATE_TOPIC_NAME, 0);
+      case OFFSETS -> new TopicPartition(Topic.GROUP_METADATA_TOPIC_NAME, 0);
+      default -> new TopicPartition("t", partition);
+    };
+  }
+
+  static int numberOf(TopicIdPartition id) {
+    return id.topicId().equals(TOPIC)
+        ? id.partition()
+        : (int) id.topicId().getLeastSignificantBits();
   }
 
   int partitions() {
@@ -357,8 +411,11 @@ final class ReplicationWorld {
     return replicas.get(partition);
   }
 
-  /** A fifth fast or slow at most. */
+  /** A fifth fast or slow at most. Clocks that expire compacted records differ only a little. */
   Clock newClock() {
+    if (compaction != null) {
+      return new Clock(happenings, random().nextInt(CompactionInvariants.SKEW_MS), 1);
+    }
     return new Clock(
         happenings, random().nextInt(100_000), Clock.RATE_MIN + random().nextDouble() * 0.4);
   }
@@ -413,6 +470,11 @@ final class ReplicationWorld {
 
   long nowMs() {
     return happenings.nowMs();
+  }
+
+  /** The time of the records' timestamps in a world with compaction. */
+  long wallMs() {
+    return tiering == null ? nowMs() : tiering.wallMs();
   }
 
   SimulatedBroker broker(int id) {
@@ -569,8 +631,7 @@ final class ReplicationWorld {
       Runnable check = () -> afterEvent(log);
       try {
         happenings.runUntil(FAULTS_UNTIL_MS, check);
-        faulty = false;
-        network.becomeReliable();
+        setFaulty(false);
         ifTiered(SimulatedTiering::calmDown);
         awaitRecovery(check);
         if (delays != null) {

@@ -77,7 +77,12 @@ final class ScriptedCluster extends ExternalResource {
   void create(int brokers, Map<String, String> topicSettings) {
     world =
         new ReplicationWorld(
-            seeds.seed(), brokers, topicSettings, Patience.OF_SCRIPTS, bug, tierBug);
+            seeds.seed(),
+            ReplicationWorld.Size.of(brokers),
+            topicSettings,
+            Patience.OF_SCRIPTS,
+            bug,
+            tierBug);
     log = new ProductLog(world);
     await("the topic", () -> world.replicas(0).stream().allMatch(each -> each.view() != null));
     awaitLeader(1);

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import milena.log.disk.JournalMark;
 import milena.log.disk.LogFiles;
 import milena.simulation.disk.MemoryDirectory;
@@ -199,17 +200,25 @@ final class SegmentFiles {
 
   /** The records that were taken out of the log, but not deleted. */
   Set<Entry> setAside() {
-    List<Entry> found = new ArrayList<>();
+    Set<Entry> all = new HashSet<>();
+    setAsideByDirectory().values().forEach(all::addAll);
+    return all;
+  }
+
+  Map<String, List<Entry>> setAsideByDirectory() {
+    Map<String, List<Entry>> found = new TreeMap<>();
     for (String each : broker.logDirectory().names()) {
       if (each.startsWith(name)
           && broker.logDirectory().get(each) instanceof MemoryDirectory directory) {
         for (String file : directory.names()) {
           if (file.endsWith(".log-stray") || file.endsWith(LogFiles.LOG) && !each.equals(name)) {
-            Entry.parse(((MemoryFile) directory.get(file)).content(), found);
+            Entry.parse(
+                ((MemoryFile) directory.get(file)).content(),
+                found.computeIfAbsent(each, any -> new ArrayList<>()));
           }
         }
       }
     }
-    return new HashSet<>(found);
+    return found;
   }
 }

@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import milena.simulation.mirror.MirrorWorld;
 
 /**
- * Runs as many seeds as wanted on all processors, each as one {@link Scenario} and as a mirror:
- * {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first that goes wrong, and says how to
- * repeat that one.
+ * Runs as many seeds as wanted on all processors, each as one {@link Scenario}, as a {@link
+ * CompactionWorld} and as a mirror: {@code mvn -Psimulate -Dseeds=1000000}. It ends at the first
+ * that goes wrong, and says how to repeat that one.
  */
 public final class Simulate {
   private static final long WORD_EVERY_SECONDS = 10;
@@ -69,6 +69,7 @@ public final class Simulate {
   private void simulate(long seed) {
     try {
       acknowledgements.addAndGet(new ReplicationWorld(seed).run().acknowledgements());
+      new CompactionWorld(seed).run();
       new MirrorWorld(seed).run();
       done.incrementAndGet();
     } catch (Throwable wrong) {

@@ -183,6 +183,7 @@ final class SimulatedBroker {
     register();
     repeat(150, this::heartbeat);
     process.startTimers();
+    world.onBrokerStart.accept(this);
   }
 
   void afterNextStart(Runnable action) {

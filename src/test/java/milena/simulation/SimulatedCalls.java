@@ -144,8 +144,8 @@ final class SimulatedCalls implements SegmentStore {
       TieredPartition partition, ClosedSegment local, int leaderEpoch, TransferThrottle pace)
       throws IOException {
     List<Entry> entries = new ArrayList<>();
+    ByteBuffer bytes = ByteBuffer.allocate(local.sizeInBytes());
     try (SegmentFile file = local.open()) {
-      ByteBuffer bytes = ByteBuffer.allocate(local.sizeInBytes());
       file.channel().read(bytes, 0);
       Entry.parse(bytes.flip(), entries);
     }
@@ -165,7 +165,7 @@ final class SimulatedCalls implements SegmentStore {
       return segment;
     }
     boolean isNew = store.get(segment) == null;
-    put(new Content(segment, entries, local.epochs()));
+    put(new Content(segment, bytes, entries, local.epochs()));
     if (isNew && tiering.operator.cutsShort(segment)) {
       throw new StoreException.Damaged("the upload was cut short");
     }
@@ -184,6 +184,7 @@ final class SimulatedCalls implements SegmentStore {
         new Content(
             ObjectName.segment(
                 from, to, newestMs, 0, epochs.checksum(from, to), false, epochs.latest()),
+            ByteBuffer.allocate(0),
             List.of(),
             epochs));
     return true;

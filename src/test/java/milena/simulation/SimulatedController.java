@@ -199,8 +199,19 @@ final class SimulatedController {
               new ConfigResource(ConfigResource.Type.UNKNOWN, "node-" + id),
               Map.of("metadata.version", "" + FormatVersion.LATEST)));
     }
-    events.add(new TopicEvent.TopicCreated(ReplicationWorld.TOPIC, "t", partitions));
+    int own = Math.min(partitions.size(), ReplicationWorld.TRANSACTIONS);
+    events.add(
+        new TopicEvent.TopicCreated(ReplicationWorld.TOPIC, "t", partitions.subList(0, own)));
     events.addAll(configChange(world.topicSettings()));
+    for (int internal = own; internal < partitions.size(); internal++) {
+      String topic = ReplicationWorld.topicPartition(internal).topic();
+      events.add(
+          new TopicEvent.TopicCreated(
+              ReplicationWorld.name(internal).topicId(), topic, List.of(partitions.get(internal))));
+      events.add(
+          new ClusterEvent.ConfigsReplaced(
+              new ConfigResource(ConfigResource.Type.TOPIC, topic), world.internalTopicSettings()));
+    }
     events.add(new ClusterEvent.ProducerIdsAllocated(1_000_000));
     return events;
   }

@@ -223,14 +223,12 @@ final class SimulatedQuorum {
     }
     for (RiskyElection election : risky) {
       if (!election.ofLastKnownLeader()) {
+        int partition = ReplicationWorld.numberOf(election.id());
         if (!world.electsUncleanly()
-            && !world.hasRequestedUncleanElection(
-                election.id().partition(), election.before().leaderEpoch())) {
+            && !world.hasRequestedUncleanElection(partition, election.before().leaderEpoch())) {
           throw new Violation("NoUncleanElection", risky.toString());
         }
-        world
-            .invariants(election.id().partition())
-            .electedUncleanly(committed.partition(election.id()));
+        world.invariants(partition).electedUncleanly(committed.partition(election.id()));
       }
     }
     for (int partition = 0; partition < world.partitions(); partition++) {

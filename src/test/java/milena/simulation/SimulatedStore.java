@@ -2,6 +2,7 @@ package milena.simulation;
 
 import static java.util.stream.Collectors.toSet;
 
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,8 @@ import milena.tiering.core.StoredSegment;
 /** A partition's objects in one store. Lists may show a put or a deletion late. */
 final class SimulatedStore {
   /** What a stored segment holds; a bridge has no entries. */
-  record Content(StoredSegment segment, List<Entry> entries, LeaderEpochs epochs) {
+  record Content(
+      StoredSegment segment, ByteBuffer bytes, List<Entry> entries, LeaderEpochs epochs) {
     /** Null if the offset is not in it. A leader with lost records may leave gaps in a segment. */
     Entry get(long offset) {
       return entries.stream().filter(each -> each.offset() == offset).findFirst().orElse(null);

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Time;
 
 /** A test's time, which both clocks show. */
-record VirtualTime(LongSupplier nowMs) implements Time {
+public record VirtualTime(LongSupplier nowMs) implements Time {
   @Override
   public long milliseconds() {
     return nowMs.getAsLong();

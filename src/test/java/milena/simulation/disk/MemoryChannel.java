@@ -52,6 +52,7 @@ final class MemoryChannel extends FileChannel {
     disk.beforeChange();
     int count = disk.fitting(from.remaining());
     ((MemoryFile) node).write(from, (int) at, count);
+    disk.touch(node);
     if (from.hasRemaining()) {
       throw new IOException("No space left on device");
     }
@@ -78,6 +79,7 @@ final class MemoryChannel extends FileChannel {
   public FileChannel truncate(long size) throws IOException {
     disk.beforeChange();
     ((MemoryFile) node).truncate((int) size);
+    disk.touch(node);
     position = Math.min(position, size);
     return this;
   }

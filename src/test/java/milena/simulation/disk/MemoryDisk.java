@@ -10,6 +10,7 @@ import java.nio.file.WatchService;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** A single-threaded file system in memory, which can fill up, fail and lose power. */
@@ -30,6 +31,7 @@ public final class MemoryDisk extends FileSystem {
   private long lastChange = NEVER;
   private long capacityBytes = LARGE_BYTES;
   private boolean failsNextOpen;
+  private LongSupplier clock = () -> 0;
 
   /** Null if all files can be opened. */
   private String unopenableName;
@@ -37,6 +39,15 @@ public final class MemoryDisk extends FileSystem {
   /** Changes through this object bypass the injected faults. */
   public MemoryDirectory root() {
     return root;
+  }
+
+  /** Without a clock, all modification times are 0. */
+  public void useClock(LongSupplier nowMs) {
+    clock = nowMs;
+  }
+
+  void touch(MemoryNode node) {
+    node.modifiedMs = clock.getAsLong();
   }
 
   /** Fsyncs everything, as the kernel's writeback eventually does. */

@@ -8,6 +8,7 @@ import java.util.random.RandomGenerator;
 public abstract sealed class MemoryNode implements BasicFileAttributes
     permits MemoryFile, MemoryDirectory {
   final long inode;
+  long modifiedMs;
 
   MemoryNode(long inode) {
     this.inode = inode;
@@ -47,7 +48,7 @@ public abstract sealed class MemoryNode implements BasicFileAttributes
 
   @Override
   public FileTime lastModifiedTime() {
-    return FileTime.fromMillis(0);
+    return FileTime.fromMillis(modifiedMs);
   }
 
   @Override
@@ -57,6 +58,6 @@ public abstract sealed class MemoryNode implements BasicFileAttributes
 
   @Override
   public FileTime creationTime() {
-    return lastModifiedTime();
+    return FileTime.fromMillis(0);
   }
 }

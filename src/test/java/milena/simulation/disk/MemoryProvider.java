@@ -93,6 +93,7 @@ final class MemoryProvider extends FileSystemProvider {
     if (options.contains(StandardOpenOption.CREATE_NEW)
         || options.contains(StandardOpenOption.CREATE) && find(path) == null) {
       create(path, new MemoryFile(disk.newInode()));
+      disk.touch(find(path));
     }
     FileChannel channel = new MemoryChannel(disk, require(path));
     if (options.contains(StandardOpenOption.TRUNCATE_EXISTING)) {
