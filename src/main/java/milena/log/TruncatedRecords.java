@@ -80,17 +80,16 @@ public final class TruncatedRecords {
       Segment segment = segments[i];
       long base = segment.baseOffset();
       if (base <= offset) {
-        copyFrom(offset, segment, to);
+        copyFrom(offset, segment, to, log.topicId());
         break;
       }
       if (segment.size() > 0 && Files.exists(segment.file().path())) {
-        link(segment.file().path(), LogFiles.path(Files.createDirectories(to), base, LogFiles.LOG));
+        link(segment.file().path(), LogFiles.path(created(to, log.topicId()), base, LogFiles.LOG));
       }
     }
     if (!Files.exists(to)) {
       return Optional.empty();
     }
-    LogFiles.writeTopicId(to, log.topicId()); // encrypted batches can't be read without it
     if (standing != Standing.UNKNOWN) {
       Files.createFile(standing.fileIn(to));
     }
@@ -100,6 +99,16 @@ public final class TruncatedRecords {
     DurableFiles.forceDirectory(to);
     DurableFiles.forceDirectory(to.getParent());
     return Optional.of(to);
+  }
+
+  /**
+   * The topic id comes first: without it, no cleanup or decryption could use what a crash leaves.
+   */
+  private static Path created(Path directory, Uuid topicId) throws IOException {
+    if (!Files.exists(directory)) {
+      LogFiles.writeTopicId(Files.createDirectory(directory), topicId);
+    }
+    return directory;
   }
 
   private static Path freePath(Path log, long nowMs) {
@@ -117,7 +126,8 @@ public final class TruncatedRecords {
     }
   }
 
-  private static void copyFrom(long offset, Segment segment, Path to) throws IOException {
+  private static void copyFrom(long offset, Segment segment, Path to, Uuid topicId)
+      throws IOException {
     try (FileChannel source = FileChannel.open(segment.file().path(), StandardOpenOption.READ)) {
       int size = (int) Math.min(segment.size(), source.size()); // somebody may have shortened it
       long position = segment.indexes().floorPosition(offset - 1, size);
@@ -130,7 +140,7 @@ public final class TruncatedRecords {
       if (position >= size) {
         return;
       }
-      Path copy = LogFiles.path(Files.createDirectories(to), first, LogFiles.LOG);
+      Path copy = LogFiles.path(created(to, topicId), first, LogFiles.LOG);
       try (FileChannel target =
           FileChannel.open(copy, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
         while (position < size) {
@@ -143,9 +153,8 @@ public final class TruncatedRecords {
   /** Moves the batches that recovery has cut off out of a log that is about to be deleted. */
   public static void takeStrayBatches(Path log, Uuid topicId, long nowMs) throws IOException {
     for (StrayBatches stray : StrayBatches.in(log)) {
-      Path to = Files.createDirectory(freePath(log, nowMs));
+      Path to = created(freePath(log, nowMs), topicId);
       DurableFiles.move(stray.file(), LogFiles.path(to, stray.firstOffset(), LogFiles.LOG));
-      LogFiles.writeTopicId(to, topicId);
     }
   }
 

@@ -239,6 +239,7 @@ final class LogScans {
     PartitionView view = replica.view();
     return stray.firstOffset() >= view.log().logStartOffset()
         && SetAsideCleanup.hasSameHistory(view, stray)
-        && SetAsideCleanup.isIntact(view.log(), stray, replica.isCompacted());
+        && SetAsideCleanup.isIntact(
+            view.log(), stray, SetAsideCleanup.mayBeCompacted(replica, stray));
   }
 }

@@ -24,6 +24,7 @@ import milena.log.segment.LogClosedException;
 import milena.log.segment.StrayBatches;
 import milena.metadata.ClusterImage;
 import milena.metadata.DeletedTopic;
+import milena.metadata.PartitionImage;
 import milena.metadata.VerifiedImage;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ final class SetAsideCleanup {
   private static final int STEP_BYTES = 1 << 20;
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideCleanup.class);
 
+  private final int brokerId;
   private final PartitionRegistry registry;
   private final ReplicaDirectory directory;
 
@@ -50,7 +52,8 @@ final class SetAsideCleanup {
   /** The topics with set-aside records that were not deleted yet at the last run. */
   private final Set<Uuid> liveTopics = new HashSet<>();
 
-  SetAsideCleanup(PartitionRegistry registry, ReplicaDirectory directory) {
+  SetAsideCleanup(int brokerId, PartitionRegistry registry, ReplicaDirectory directory) {
+    this.brokerId = brokerId;
     this.registry = registry;
     this.directory = directory;
   }
@@ -101,15 +104,23 @@ final class SetAsideCleanup {
   }
 
   private boolean eraseIfDeleted(VerifiedImage verified, Kept kept) throws IOException {
-    boolean isDeleted = isGone(verified.image(), kept.id().topicId());
+    PartitionImage partition = verified.image().partition(kept.id());
+    boolean hasMoved = partition != null && !partition.replicas().contains(brokerId);
+    boolean isDeleted =
+        isGone(verified.image(), kept.id().topicId())
+            || hasMoved && kept.standing() == Standing.COMPACTED;
     if (isDeleted) {
-      LOG.info("Deleting {}: its topic was deleted.", kept.directory());
+      LOG.info("Deleting {}: its topic or its replica was deleted.", kept.directory());
       directory.erase(kept.directory());
     }
     return isDeleted;
   }
 
   private boolean isSuperseded(Kept kept, boolean isOld) throws IOException {
+    if (isOld
+        && LogFiles.namesIn(kept.directory()).stream().noneMatch(SetAsideCleanup::isSegment)) {
+      return true; // a crash has interrupted its creation
+    }
     PartitionHandle replica = registry.find(kept.id());
     if (replica == null || replica.isOffline()) {
       return false;
@@ -135,17 +146,27 @@ final class SetAsideCleanup {
             .allMatch(
                 each -> (isOld || each.firstOffset() >= startOffset) && hasSameHistory(view, each))
         && needed.stream()
-            .allMatch(each -> isIntact(view.log(), each, isOld && replica.isCompacted()));
+            .allMatch(each -> isIntact(view.log(), each, isOld && mayBeCompacted(replica, each)));
   }
 
   private static List<StrayBatches> read(Path directory) throws IOException {
     List<StrayBatches> files = new ArrayList<>();
     for (String name : LogFiles.namesIn(directory)) {
-      if (name.endsWith(LogFiles.LOG)) {
+      if (isSegment(name)) {
         StrayBatches.read(directory.resolve(name)).ifPresent(files::add);
       }
     }
     return files;
+  }
+
+  private static boolean isSegment(String name) {
+    return name.endsWith(LogFiles.LOG);
+  }
+
+  /** Whether compaction explains gaps at these offsets, even if the topic has stopped it since. */
+  static boolean mayBeCompacted(PartitionHandle replica, StrayBatches batches) {
+    return replica.isCompacted()
+        || batches.firstOffset() < replica.view().log().compaction().gapsTo();
   }
 
   /** Two logs with the same leader epoch at an offset have the same records up to there. */

@@ -47,7 +47,8 @@ public final class StorageWatch {
     this.brokerId = problems.nodeId();
     this.scans = new LogScans(replicas, scanPeriodMs);
     this.leaders = new UnopenedLeaders(brokerId, id -> replicas.find(id) != null);
-    this.cleanups = directories.stream().map(each -> new SetAsideCleanup(replicas, each)).toList();
+    this.cleanups =
+        directories.stream().map(each -> new SetAsideCleanup(brokerId, replicas, each)).toList();
   }
 
   /** Shows how far the background scan is behind. Any thread may read it. */

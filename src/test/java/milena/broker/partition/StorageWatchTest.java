@@ -20,6 +20,7 @@ import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.log.disk.LogFiles;
 import milena.metadata.ClusterImage;
+import milena.metadata.Images;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
 import milena.record.ControlRecord;
@@ -195,6 +196,30 @@ public class StorageWatchTest extends JUnitSuite {
     assertTrue(Files.notExists(replaced));
     assertTrue(Files.exists(onlyCopy));
     assertTrue(reported, reported.contains("may be the only copy: " + onlyCopy + "."));
+  }
+
+  @Test
+  public void deletesTheEmptyDirectoryThatACrashHasLeft() throws IOException {
+    Path empty = Files.createDirectory(log.resolveSibling("t-0.5-truncated"));
+    node.nowMs.addAndGet(Duration.ofDays(8).toMillis());
+    assertEquals(List.of(), afterTheNextScan());
+    assertTrue(Files.notExists(empty));
+  }
+
+  @Test
+  public void deletesTheOldCopyOfACompactedLogOnceItsReplicaHasMoved() throws IOException {
+    Path copy = Files.createDirectory(log.resolveSibling("moved-0.5-truncated"));
+    Files.copy(LogFiles.path(log, 1, LogFiles.LOG), LogFiles.path(copy, 1, LogFiles.LOG));
+    Files.createFile(copy.resolve("compacted"));
+    ClusterImage here = Images.withTopic(Images.brokers(2), "moved", Images.partition(1));
+    ClusterImage moved = Images.withTopic(Images.brokers(2), "moved", Images.partition(2));
+    LogFiles.writeTopicId(copy, here.topic("moved").id());
+    for (ClusterImage image : List.of(here, moved)) {
+      assertTrue(Files.exists(copy));
+      restartWatch();
+      watch.check(image, node.nowMs.get());
+    }
+    assertTrue(Files.notExists(copy));
   }
 
   @Test
