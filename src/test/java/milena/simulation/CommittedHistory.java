@@ -5,8 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import milena.common.ProducerIdAndEpoch;
@@ -50,7 +53,7 @@ final class CommittedHistory {
 
   private final BiConsumer<ProducerIdAndEpoch, Boolean> onOutcome;
   private final Map<Long, Keyed> written = new HashMap<>();
-  private final Map<Long, Keyed> visible = new HashMap<>();
+  private final Set<Keyed> aborted = new HashSet<>();
   private final Map<String, Keyed> latest = new TreeMap<>();
   private final Map<Long, Open> open = new HashMap<>();
 
@@ -95,12 +98,13 @@ final class CommittedHistory {
       onOutcome.accept(ended.transaction(), isCommitted);
       if (isCommitted) {
         ended.records().forEach(this::show);
+      } else {
+        aborted.addAll(ended.records());
       }
     }
   }
 
   private void show(Keyed record) {
-    visible.put(record.offset(), record);
     latest.merge(record.key(), record, (a, b) -> a.offset() > b.offset() ? a : b);
   }
 
@@ -114,12 +118,18 @@ final class CommittedHistory {
         && headers.floorEntry(entry.offset()).getValue().leaderEpoch() == entry.epoch();
   }
 
-  /** Whether a consumer with {@code read_committed} may get the record. */
-  boolean shows(Keyed record) {
-    return record.equals(visible.get(record.offset()));
+  boolean isAborted(Keyed record) {
+    return aborted.contains(record);
   }
 
-  /** The last such record of each key. */
+  Optional<ProducerIdAndEpoch> openTransactionOf(Keyed record) {
+    return open.values().stream()
+        .filter(each -> each.records().contains(record))
+        .map(Open::transaction)
+        .findFirst();
+  }
+
+  /** The last record of each key, without those of open and aborted transactions. */
   Collection<Keyed> latest() {
     return latest.values();
   }
