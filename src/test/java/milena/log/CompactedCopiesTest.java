@@ -76,6 +76,27 @@ public class CompactedCopiesTest extends JUnitSuite {
   }
 
   @Test
+  public void aCopyThatEndsWithinATransactionStartsAgainOnceItsCommitMarkerIsRemoved()
+      throws Exception {
+    begin(0);
+    append(transactional(0), "replaced", "1");
+    end(true);
+    write("deleted", null);
+    fillAndCompact(Long.MAX_VALUE);
+    fillAndCompact(Long.MAX_VALUE);
+    long removedTo = logs[0].view().compaction().removedTo();
+    fetch(1);
+    assertFalse(logs[1].isOutrunBy(logs[0].view().compaction(), epoch));
+
+    write("replaced", "2");
+    fillAndCompact(Long.MAX_VALUE);
+    fillAndCompact(Long.MAX_VALUE);
+
+    assertEquals(removedTo, logs[0].view().compaction().removedTo());
+    catchUp(1);
+  }
+
+  @Test
   public void aLogThatAnEarlierReleaseHasCompactedMayLackAnyTombstone() throws Exception {
     writeAndRemoveATombstone();
     Files.delete(logs[0].directory().resolve(LogFiles.COMPACTION));
@@ -171,18 +192,24 @@ public class CompactedCopiesTest extends JUnitSuite {
     for (int sequence = 0; sequence < 2; sequence++) {
       String key = key();
       written.put(key, value());
-      BatchBuilder batch =
-          new BatchBuilder(Compression.NONE)
-              .producer(producerId, (short) 0, sequence)
-              .transactional(true);
-      append(batch, key, written.get(key));
+      append(transactional(sequence), key, written.get(key));
     }
     boolean commits = random.nextBoolean();
-    ByteBuffer marker = new ControlRecord(commits, 1).toBatch(producerId, (short) 0, nowMs);
-    appended(leader, logs[leader].append(marker, epoch, new AppendOrigin.Marker(1), nowMs));
+    end(commits);
     if (commits) {
       written.forEach((key, value) -> committed.compute(key, (any, before) -> value));
     }
+  }
+
+  private BatchBuilder transactional(int sequence) {
+    return new BatchBuilder(Compression.NONE)
+        .producer(producerId, (short) 0, sequence)
+        .transactional(true);
+  }
+
+  private void end(boolean commits) throws Exception {
+    ByteBuffer marker = new ControlRecord(commits, 1).toBatch(producerId, (short) 0, nowMs);
+    appended(leader, logs[leader].append(marker, epoch, new AppendOrigin.Marker(1), nowMs));
   }
 
   private void append(BatchBuilder batch, String key, String value) throws Exception {

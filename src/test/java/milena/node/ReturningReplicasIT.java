@@ -44,7 +44,6 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -161,7 +160,7 @@ public class ReturningReplicasIT extends JUnitSuite {
   public void aLeaderWithAnUnnoticedLossLetsConsumersWaitBrieflyForItsFollower() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
     write(1, 10);
-    kill(3);
+    stopOnceCommitted(3, 10);
     loseTail(2, 8, 8);
 
     cluster.startNode(2);
@@ -179,7 +178,7 @@ public class ReturningReplicasIT extends JUnitSuite {
   public void aLeaderThatIsReplacedForAnUnnoticedLossResetsNoConsumer() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 2, 2, 3);
     write(1, 10);
-    kill(3);
+    stopOnceCommitted(3, 10);
     loseTail(2, 8, 8);
     cluster.startNode(2);
     Await.until("the leader serves", () -> fetchError(4) == Errors.NONE);
@@ -389,64 +388,26 @@ public class ReturningReplicasIT extends JUnitSuite {
   }
 
   @Test
-  public void aReplicaRejoinsAfterCompactionHasRemovedItsLastEpoch() throws Exception {
-    MilenaCluster.Builder builder = MilenaCluster.builder().controllers(1).brokers(3);
-    builder.config("log.cleanup.policy", "compact").config("log.roll.ms", "1");
-    builder.config("log.cleaner.backoff.ms", "50").config("log.cleaner.min.cleanable.ratio", "0");
-    start(builder, 1, 2, 3, 4);
-    write(1, 1);
-    cluster.stopNode(2);
-    write(2, 3, false); // compaction would keep an idempotent producer's last batch
-    Await.until(
-        "the follower knows the high watermark", () -> replica(4).view().highWatermark() == 3);
-    cluster.stopNode(4);
-    cluster.stopNode(3);
-    cluster.startNode(3);
-    write(2, 3);
-    write(4, 4); // rolls the segment
-    Await.until("the second epoch is compacted", () -> read(6).equals(numbers(1, 4)));
-    cluster.startNode(2);
-    awaitInSync(2, 3);
-    cluster.stopNode(3);
-    write(5, 5);
-
-    cluster.startNode(4);
-
-    awaitInSync(2, 4);
-    assertEquals(numbers(1, 5), values(data(4).resolve("t-0")));
-    assertEquals(List.of(), texts(4, Problem.Kind.DATA_LOSS));
-  }
-
-  @Test
-  public void divergingCommittedRecordsWaitForAnUncleanElectionAndAreSetAside() throws Exception {
+  public void committedRecordsThatTheLeaderHasReplacedAreSetAsideAndReported() throws Exception {
     start(MilenaCluster.builder().controllers(1).brokers(2), 1, 2, 3);
     write(1, 5);
     Path snapshot = snapshot(data(2));
     write(6, 10);
-    Await.until(
-        "the follower knows the high watermark", () -> replica(3).view().highWatermark() == 10);
-    cluster.stopNode(3);
+    stopOnceCommitted(3, 10);
     kill(2);
     restoreBlocks(snapshot, data(2));
     cluster.startNode(2);
     write(11, 12);
 
     cluster.startNode(3);
-    awaitProblem(3, Problem.Kind.DATA_AT_RISK, "--election-type unclean --topic t --partition 0");
-    assertFalse(await(now -> true).hasLeader());
-    cluster.stopNode(2);
-    try (Admin admin = admin()) {
-      admin.electLeaders(ElectionType.UNCLEAN, Set.of(PARTITION)).all().get(60, TimeUnit.SECONDS);
-    }
-    cluster.startNode(2);
 
     awaitInSync(2, 3);
-    assertEquals(numbers(1, 10), read(10));
-    awaitProblem(2, Problem.Kind.DATA_LOSS, "set aside offsets 5 to 6");
-    cluster.stopNode(2);
-    cluster.startNode(2);
-    awaitProblem(2, Problem.Kind.DATA_AT_RISK, "may be the only copy");
-    assertEquals(numbers(11, 12), setAside(2));
+    assertEquals(List.of("1", "2", "3", "4", "5", "11", "12"), read(7));
+    awaitProblem(3, Problem.Kind.DATA_LOSS, "set aside offsets 5 to 9");
+    cluster.stopNode(3);
+    cluster.startNode(3);
+    awaitProblem(3, Problem.Kind.DATA_AT_RISK, "may be the only copy");
+    assertEquals(numbers(6, 10), setAside(3));
   }
 
   @Test
@@ -576,18 +537,17 @@ public class ReturningReplicasIT extends JUnitSuite {
     await(now -> !now.isr().contains(node));
   }
 
-  private void write(int first, int last) throws Exception {
-    write(first, last, true);
+  private void stopOnceCommitted(int follower, long end) {
+    Await.until(
+        "the follower knows the high watermark",
+        () -> replica(follower).view().highWatermark() == end);
+    cluster.stopNode(follower);
   }
 
-  private void write(int first, int last, boolean isIdempotent) throws Exception {
+  private void write(int first, int last) throws Exception {
     try (KafkaProducer<String, String> producer =
         new KafkaProducer<>(
-            Map.of(
-                "bootstrap.servers",
-                cluster.bootstrapServers(),
-                "enable.idempotence",
-                isIdempotent),
+            Map.of("bootstrap.servers", cluster.bootstrapServers()),
             new StringSerializer(),
             new StringSerializer())) {
       for (String value : numbers(first, last)) {

@@ -66,12 +66,6 @@ final class Invariants {
   /** Lost to a leader whose log started past them, although nobody had deleted them. */
   private final Set<Entry> lostBelowStart = new HashSet<>();
 
-  /**
-   * Given up without a trace in the metadata: by a leader with an undetectable loss, in an election
-   * that a rollback has erased, or in the comparison that follows one.
-   */
-  private final Set<Entry> lostUnrecorded = new HashSet<>();
-
   /** The replicas that were elected although committed records were missing within their logs. */
   private final Set<ReplicaDriver> gapLeaders = new HashSet<>();
 
@@ -98,14 +92,6 @@ final class Invariants {
 
   long acknowledgements() {
     return acknowledged.size();
-  }
-
-  /**
-   * Whether the replica has committed records of which the controller can't know that they were
-   * given up.
-   */
-  boolean hasRecordsLostUnrecorded(ReplicaDriver replica) {
-    return lostUnrecorded.stream().anyMatch(replica::hasOnDisk);
   }
 
   /** Whether the controller must take this broker's log for the last leader's, or in its place. */
@@ -297,17 +283,9 @@ final class Invariants {
       if (missing.stream().anyMatch(leader::hasGapAt)) {
         gapLeaders.add(leader);
       }
-      if (lastLeader == PartitionImage.NO_LEADER) {
-        lostUnrecorded.addAll(missing);
-      }
       missing.stream()
           .filter(each -> each.offset() < leader.log().logStartOffset())
           .forEach(lostBelowStart::add);
-    }
-    if (world.hidesLoss(leader)) {
-      fates.keySet().stream()
-          .filter(each -> each.offset() >= leader.log().logEndOffset())
-          .forEach(lostUnrecorded::add);
     }
     // Nobody misses deleted records, but their producers' sequence numbers went with them.
     hasLostRecords |= leader.log().logEndOffset() < deletedUpTo;
@@ -583,8 +561,12 @@ final class Invariants {
     }
   }
 
-  /** The replica has taken these records out of its segments. */
-  void removed(ReplicaDriver replica, List<Entry> entries) {
+  /**
+   * The replica has taken these records out of its segments.
+   *
+   * @param highWatermark the replica's before that
+   */
+  void removed(ReplicaDriver replica, List<Entry> entries, long highWatermark) {
     if (world.hasForked()) {
       return;
     }
@@ -618,6 +600,7 @@ final class Invariants {
       ReplicaDriver leader = replica.fetcher.leader();
       if (isLost
           && world.hidesLoss(leader)
+          && entry.offset() < highWatermark
           && leader.leads()
           && leader.log().logEndOffset() <= entries.get(0).offset()
           && riskyElections.higherKey(entry.epoch()) == null) {

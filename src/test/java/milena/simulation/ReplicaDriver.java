@@ -230,7 +230,7 @@ final class ReplicaDriver {
             .filter(each -> each.offset() >= log.logEndOffset())
             .forEach(truncated::add);
       }
-      invariants.removed(this, removed);
+      invariants.removed(this, removed, before == null ? 0 : before.highWatermark());
     }
     if (!goesOn) {
       onStopped();

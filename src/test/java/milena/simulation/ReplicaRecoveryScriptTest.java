@@ -9,6 +9,7 @@ import static org.junit.Assert.assertTrue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +40,7 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     cluster.create(2, Map.of());
     List<Entry> common = cluster.write(2);
     Snapshot undetectable = cluster.snapshot(1, true);
-    cluster.write(6);
+    List<Entry> lost = cluster.write(6);
     cluster.deleteRecordsBefore(6);
     cluster.awaitUpkeep();
     cluster.crash(2);
@@ -50,12 +51,15 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
     List<Entry> newer = cluster.write(2);
 
     cluster.start(2);
-    cluster.await("the dispute", () -> !cluster.partition().hasLeader());
-    cluster.awaitUpkeep();
+    cluster.awaitIsr(1, 2);
 
-    assertFalse("only an operator may give up records", cluster.partition().hasLeader());
-    cluster.electUncleanly();
-    cluster.awaitLeader(1);
+    assertEquals(1, cluster.partition().leader());
+    assertEquals(
+        lost.subList(4, 6),
+        cluster.replica(2).files.setAside().stream()
+            .filter(each -> each.offset() >= 6)
+            .sorted(Comparator.comparing(Entry::offset))
+            .toList());
     assertEquals(concat(common, newer), cluster.records(1));
   }
 

@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import milena.common.TopicIdPartition;
 import milena.common.config.DeliveryDelay;
 import milena.metadata.ClusterImage;
@@ -23,7 +22,6 @@ import milena.metadata.recovery.LogEnd;
 import milena.metadata.recovery.RecoveryCodec;
 import milena.metadata.recovery.RecoveryState;
 import milena.metadata.recovery.RecoveryState.Comparison;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.record.BatchBuilder;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -191,10 +189,6 @@ final class ReplicationWorld {
     }
     if (isOperated) {
       new SimulatedOperator(this).schedule();
-      happenings.every(500, this::resolveDivergence);
-    } else if (rollbacks != null) {
-      LongStream.range(0, 4)
-          .forEach(i -> happenings.in(FAULTS_UNTIL_MS + 500 * i, this::resolveDivergence));
     }
     this.powerLosses = new PowerLosses(this);
     if (scenario == Scenario.POWER_LOSS) {
@@ -312,29 +306,6 @@ final class ReplicationWorld {
 
   SimulatedBroker anyBroker() {
     return brokers.get(random().nextInt(brokers.size()));
-  }
-
-  /** Whether the partition has stopped, and all its replicas' reports have not helped. */
-  private static boolean diverges(ClusterImage image, TopicIdPartition id) {
-    return RecoveryCodec.read(image, id).state() instanceof Disputed disputed
-        && disputed.claim().isCertain()
-        && disputed.ends().silent(image.partition(id).replicas()).isEmpty();
-  }
-
-  /**
-   * Only an undetectable loss excuses a partition that needs an operator, or a rollback that has
-   * erased which of two histories was given up.
-   */
-  private void resolveDivergence() {
-    for (int partition = 0; partition < partitions(); partition++) {
-      int number = partition;
-      boolean isAmbiguous =
-          replicas(number).stream().anyMatch(this::hidesLoss)
-              || replicas(number).stream().anyMatch(invariants(number)::hasRecordsLostUnrecorded);
-      if (isAmbiguous && diverges(quorum.image(), name(number))) {
-        electUncleanly(number);
-      }
-    }
   }
 
   void electUncleanly(int partition) {
@@ -756,8 +727,7 @@ final class ReplicationWorld {
             && (brokers.stream().anyMatch(SimulatedBroker::hasNewDirectoryId)
                 || replicas(partition).stream().anyMatch(ReplicaDriver::hasFoundNoDirectory))
         || decided(partition).isCandidate(broker)
-        || invariants(partition).mayHaveLedLast(broker, state.baseline())
-        || state instanceof Disputed disputed && disputed.witnesses().contains(broker);
+        || invariants(partition).mayHaveLedLast(broker, state.baseline());
   }
 
   private boolean isUpToDate(ReplicaDriver replica, long settled, boolean isWritable) {

@@ -22,7 +22,6 @@ import milena.metadata.ClusterImage;
 import milena.metadata.recovery.RecoveryCodec;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -72,7 +71,9 @@ final class StoredRecovery {
   private static final Case POWER_LOSS =
       new Case("power-loss", "AfterPowerLoss", List.of(POWERLESS, ABSENT));
   private static final Case UNDELETED = new Case("undeleted", "Undeleted", List.of(ABSENT));
-  private static final Case DISPUTED = new Case("disputed", "Disputed", List.of(DAMAGED, EARLY));
+
+  /** Each replica has acknowledged records that the other lacks. Release 0.7 has stopped it. */
+  private static final Case DISPUTED = new Case("disputed", "Serving", List.of(DAMAGED, EARLY));
 
   /** Its leader lost records unnoticed, and the replica that still has them is stopped. */
   private static final Case UNVERIFIED =
@@ -204,7 +205,7 @@ final class StoredRecovery {
     awaitValues(REPAIRING, values("old", RECORDS));
     awaitValues(SET_ASIDE, values("old", RECORDS));
     awaitValues(UNVERIFIED, values("old", KEPT));
-    for (Case each : List.of(AWAITING, COMPARING, POWER_LOSS, UNDELETED, DISPUTED)) {
+    for (Case each : List.of(AWAITING, COMPARING, POWER_LOSS, UNDELETED)) {
       assertEquals(each.topic() + " would lose records", Optional.empty(), leaderOf(each));
     }
   }
@@ -213,17 +214,11 @@ final class StoredRecovery {
     Map<Case, List<String>> expected = new TreeMap<>((a, b) -> a.topic().compareTo(b.topic()));
     CASES.forEach(each -> expected.put(each, new ArrayList<>(values("old", RECORDS))));
     expected.get(AWAITING).addAll(values("later", RECORDS));
+    expected.put(DISPUTED, new ArrayList<>(values("old", KEPT)));
+    expected.get(DISPUTED).addAll(values("other", 2));
     for (Case each : CASES) {
-      if (each != DISPUTED) {
-        awaitValues(each, expected.get(each));
-      }
+      awaitValues(each, expected.get(each));
     }
-
-    // Both histories were acknowledged, so the operator chooses one by the order of the replicas.
-    assertEquals(Optional.empty(), leaderOf(DISPUTED));
-    var order = Optional.of(new NewPartitionReassignment(List.of(EARLY, DAMAGED)));
-    admin.alterPartitionReassignments(Map.of(partition(DISPUTED), order)).all().get();
-    elect(DISPUTED);
 
     for (Case each : CASES) {
       write(each, "new", 1);
@@ -242,8 +237,12 @@ final class StoredRecovery {
           });
     }
     Await.allInSync(servers);
-    assertEquals(Optional.of(values("other", 2)), valuesSetAside(DISPUTED));
-    assertEquals(Optional.of(values("lost", RECORDS)), valuesSetAside(SET_ASIDE));
+    assertEquals(values("old", RECORDS).subList(KEPT, RECORDS), valuesSetAside(DISPUTED, EARLY));
+    assertEquals(
+        values("lost", RECORDS),
+        valuesSetAside(SET_ASIDE, DAMAGED).stream()
+            .filter(each -> !each.startsWith("old"))
+            .toList());
   }
 
   private static Map<String, String> expectedStates() {
@@ -332,12 +331,10 @@ final class StoredRecovery {
     return !list(home(id), pattern).isEmpty();
   }
 
-  /** The records that the damaged broker has given up, without those that the leader has too. */
-  private Optional<List<String>> valuesSetAside(Case of) throws IOException {
-    List<Path> found = list(home(DAMAGED), of.topic() + "-0.*truncated");
+  private List<String> valuesSetAside(Case of, int id) throws IOException {
+    List<Path> found = list(home(id), of.topic() + "-0.*truncated");
     assertEquals(found.toString(), 1, found.size());
-    return valuesOnDisk(found.get(0))
-        .map(all -> all.stream().filter(value -> !value.startsWith("old")).toList());
+    return valuesOnDisk(found.get(0)).orElseThrow();
   }
 
   /** Returns empty if a batch is damaged. */

@@ -3,7 +3,6 @@ package milena.broker.partition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import milena.broker.partition.FetcherCommand.Follow;
 import milena.broker.partition.FetcherCommand.Position;
 import milena.broker.partition.FetcherCommand.Rejected;
@@ -26,7 +25,6 @@ import milena.replication.FollowerState;
 import milena.replication.FollowerState.StartAt;
 import milena.replication.FollowerState.StartBehind;
 import milena.replication.FollowerState.TruncateTo;
-import milena.replication.GapCheck;
 import milena.tiering.runtime.TierWork;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
@@ -67,9 +65,6 @@ final class FollowerRole extends ReplicaRole {
 
   /** Null unless the log has missing or damaged records before its end. */
   private FollowerRepair repair;
-
-  /** Null unless the log diverges at offsets that the leader may have compacted. */
-  private GapCheck gapCheck;
 
   /** Whether the fetchers are yet to get the position, which waits for a required fsync. */
   private boolean awaitsFlush;
@@ -243,17 +238,14 @@ final class FollowerRole extends ReplicaRole {
   }
 
   private int fetchEpoch() {
-    if (repair != null) {
-      return log.get().view().epochOfOffset(fetchOffset() - 1);
-    }
-    return gapCheck != null ? gapCheck.epochEnd().leaderEpoch() : log.get().latestEpoch();
+    return repair != null
+        ? log.get().view().epochOfOffset(fetchOffset() - 1)
+        : log.get().latestEpoch();
   }
 
   private long fetchOffset() {
     if (repair != null) {
       return repair.fetchOffset();
-    } else if (gapCheck != null) {
-      return gapCheck.fetchOffset();
     }
     return isUncompared ? 0 : log.get().logEndOffset();
   }
@@ -271,7 +263,7 @@ final class FollowerRole extends ReplicaRole {
       fetched.fetcher().tell(new Rejected(handle.id(), epoch));
       return;
     }
-    if (repair == null && gapCheck == null) {
+    if (repair == null) {
       log.recovery().onFollowed();
     }
     handle.counter().add(ReplicaCount.REPLICATION_BYTES_IN, bytes);
@@ -369,9 +361,6 @@ final class FollowerRole extends ReplicaRole {
    *     what the leader lacks
    */
   private boolean take(Fetched fetched, long nowMs) throws IOException {
-    if (gapCheck != null) {
-      return continueGapCheck(fetched, nowMs);
-    }
     PartitionLog open = log.get();
     FollowerState.Step step =
         state.onResponse(fetched.response(), open.logEndOffset(), open::endOffsetForEpoch);
@@ -399,30 +388,7 @@ final class FollowerRole extends ReplicaRole {
     if (isCompared) {
       return append(fetched, nowMs);
     }
-    if (step instanceof TruncateTo truncate && isCompacted()) {
-      gapCheck = GapCheck.of(response, truncate.offset()).orElse(null);
-    }
-    return gapCheck != null || match(leadersLog(step, response), fetched, nowMs);
-  }
-
-  private boolean continueGapCheck(Fetched fetched, long nowMs) throws IOException {
-    FollowerState.Response response = fetched.response();
-    if (response.outOfRange()) {
-      gapCheck = null; // the leader's log start offset has moved, so the comparison starts again
-      return true;
-    }
-    OptionalLong gapEnd = gapCheck.gapEnd(response, fetched.records());
-    if (gapEnd.isEmpty()) {
-      return true;
-    }
-    Leaders leaders =
-        new Leaders(
-            response.logStart(),
-            response.highWatermark(),
-            Fit.DIVERGES,
-            gapCheck.commonEnd(),
-            gapEnd.getAsLong());
-    return match(leaders, fetched, nowMs);
+    return match(leadersLog(step, response), fetched, nowMs);
   }
 
   /** Changes the log as the leader's requires; false if it keeps records that the leader lacks. */
@@ -459,8 +425,12 @@ final class FollowerRole extends ReplicaRole {
 
   private Leaders leadersLog(FollowerState.Step step, FollowerState.Response response) {
     if (step instanceof TruncateTo truncate) {
+      // A leader that has learned its epochs from compacted batches counts emptied ones to the
+      // last.
+      long committed = Math.min(response.highWatermark(), state.highWatermark());
+      long gapEnd = isCompacted() ? Math.min(response.diverging().offset(), committed) : 0;
       return new Leaders(
-          response.logStart(), response.highWatermark(), Fit.DIVERGES, truncate.offset());
+          response.logStart(), response.highWatermark(), Fit.DIVERGES, truncate.offset(), gapEnd);
     }
     Fit fit = step instanceof StartAt ? Fit.OUT_OF_RANGE : Fit.AGREES;
     return new Leaders(
@@ -470,7 +440,6 @@ final class FollowerRole extends ReplicaRole {
   private void truncateTo(long offset) throws IOException {
     PartitionLog open = log.get();
     long end = open.logEndOffset();
-    gapCheck = null;
     log.truncate(() -> open.truncateTo(offset));
     isUncompared = lacksHistory();
     LOG.info(

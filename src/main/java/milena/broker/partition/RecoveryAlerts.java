@@ -10,7 +10,6 @@ import milena.metadata.PartitionImage;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.RecoveryState.ComparingRunning;
 import milena.metadata.recovery.RecoveryState.Comparison;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.metadata.recovery.RecoveryState.Undeleted;
 import milena.metadata.recovery.ReplicaState;
 import milena.metadata.recovery.TruncationRules;
@@ -120,7 +119,10 @@ final class RecoveryAlerts {
       return "may be lost (harmless if this replica was restored from a copy that ended with"
           + " uncommitted records)";
     }
-    return (areCommitted ? "were" : "may have been") + " lost in an unclean election";
+    return (areCommitted ? "were lost" : "may have been lost")
+        + (rules.predatesUncleanElection(own.lastEpoch())
+            ? " in an unclean election"
+            : " by a leader that had lost files or was restored");
   }
 
   void awaitsComparison(PartitionImage partition, Comparison comparison) {
@@ -133,19 +135,7 @@ final class RecoveryAlerts {
                 + " --partition %d")
             .formatted(handle.name().topic(), handle.name().partition());
     List<Integer> silent = state.ends().silent(replicas);
-    if (state instanceof Disputed disputed && disputed.claim().isCertain()) {
-      return ("%s is offline: from offset %d on, broker %d has acknowledged records that brokers %s lack, and those may have others. An unclean election keeps the log of the first running one in the order %s and sets the other records aside. To choose, stop a broker or reorder the replicas. Then run: %s")
-          .formatted(
-              handle,
-              disputed.claim().commonEnd(),
-              disputed.claimant(),
-              new TreeSet<>(disputed.witnesses()),
-              replicas,
-              command);
-    } else if (state instanceof Disputed disputed) {
-      return "%s is offline while the controller checks the further records of broker %d. It resumes by itself when one of brokers %s runs."
-          .formatted(handle, disputed.claimant(), new TreeSet<>(disputed.witnesses()));
-    } else if (state instanceof ComparingRunning) {
+    if (state instanceof ComparingRunning) {
       return "%s is offline until its running replicas have reported their logs for an unclean election. Brokers %s are down, or have yet to report."
           .formatted(handle, silent);
     } else if (state instanceof Undeleted undeleted) {
@@ -155,7 +145,7 @@ final class RecoveryAlerts {
       List<Integer> awaited =
           silent.stream().filter(powerLoss.awaited()::contains).sorted().toList();
       return awaited.isEmpty()
-          ? "%s is offline after a power loss. It resumes by itself when broker %d runs, and the other replicas have had time to return."
+          ? "%s is offline after a power loss, or because a follower has more than its leader. It resumes by itself when broker %d runs, and the other replicas have had time to return."
               .formatted(handle, powerLoss.baselineBroker())
           : "%s is offline after a power loss, which took acknowledged records. Start brokers %s, which may have them. The partition waits for 5 minutes by default."
               .formatted(handle, awaited);

@@ -293,9 +293,10 @@ final class ReplicaRecovery {
         alerts.hasSetAside(new OffsetRange(from, logEnd), kept, rules, own);
       }
       case KEEP, KEEP_IN_DOUBT -> {
-        ReplicaReport.Claim claim = truncation.claim(facts(highWatermark));
+        ReplicaReport.Claim claim = truncation.claim();
         send(image, claim);
-        alerts.keeps(new OffsetRange(from, logEnd), image.leader(), claim.isCertain());
+        alerts.keeps(
+            new OffsetRange(from, logEnd), image.leader(), claim == ReplicaReport.Claim.CERTAIN);
       }
     }
     if (truncation.action() == Truncation.Action.LEAVE_ELR) {

@@ -66,11 +66,11 @@ record ReturningReplicas(ElectionRules rules, MetadataDelta delta, int broker) {
                 new TopicEvent.PartitionChanged(
                     id, partition.withDirectory(broker, Uuid.ZERO_UUID)));
           }
-          Loss loss = Loss.NOTHING;
-          if (candidate.previousStop() == PreviousStop.LOSSY && !isMoved) {
-            boolean hasFsynced = fsynced.contains(id.topicId());
-            loss = hasFsynced ? Loss.UNACKNOWLEDGED_RECORDS : Loss.UNFLUSHED_RECORDS;
-          }
+          boolean isLossy =
+              candidate.previousStop() == PreviousStop.LOSSY
+                  && !isMoved
+                  && !fsynced.contains(id.topicId());
+          Loss loss = isLossy ? Loss.UNFLUSHED_RECORDS : Loss.NOTHING;
           recovery.apply(delta, id, new Returned(broker, loss));
         });
   }

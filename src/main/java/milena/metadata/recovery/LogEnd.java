@@ -82,14 +82,6 @@ public record LogEnd(
     return condition != Condition.DAMAGED && offset >= other.committedEnd && isSameHistory;
   }
 
-  /** Whether the other log is this one, or a prefix of it that ends in the same leader epoch. */
-  boolean continues(LogEnd other) {
-    return condition != Condition.DAMAGED
-        && epoch >= 0
-        && epoch == other.epoch
-        && offset >= other.offset;
-  }
-
   /** Whether the replica has lost records, and can't say how far its log had come. */
   boolean hasUnknownLoss() {
     return condition == Condition.SHORTENED && committedEnd <= offset;

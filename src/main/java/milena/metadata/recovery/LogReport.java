@@ -35,8 +35,8 @@ public record LogReport(
       return new LogReport(
           id, leaderEpoch, kind, sent.epoch(), sent.offset(), sent.committedEnd(), sent.details());
     } else if (report instanceof Claim claim) {
-      Kind kind = claim.isCertain() ? Kind.CLAIM : Kind.CLAIM_IN_DOUBT;
-      return new LogReport(id, leaderEpoch, kind, claim.commonEpoch(), claim.commonEnd(), 0, null);
+      Kind kind = claim == Claim.CERTAIN ? Kind.CLAIM : Kind.CLAIM_IN_DOUBT;
+      return new LogReport(id, leaderEpoch, kind, -1, 0, 0, null);
     } else if (report instanceof AheadOfMetadata ahead) {
       return new LogReport(
           id, leaderEpoch, Kind.OUTDATED_METADATA, ahead.epoch(), ahead.producerId(), 0, null);
@@ -49,7 +49,8 @@ public record LogReport(
     return switch (kind) {
       case END, INCOMPLETE ->
           new EncodedLogEnd(epoch, offset, committedEnd, details).decode(kind == Kind.INCOMPLETE);
-      case CLAIM, CLAIM_IN_DOUBT -> new Claim(kind == Kind.CLAIM, epoch, offset);
+      case CLAIM -> Claim.CERTAIN;
+      case CLAIM_IN_DOUBT -> Claim.IN_DOUBT;
       case OUTDATED_METADATA -> new AheadOfMetadata(epoch, offset);
       case DAMAGED -> Scan.DAMAGED;
       case INTACT -> Scan.INTACT;

@@ -17,11 +17,7 @@ import milena.metadata.recovery.RecoveryState.Serving;
  * @param givenUp replicas whose brokers {@code milena recover} has given up, until those register
  */
 public record PartitionRecovery(
-    PartitionImage partition,
-    RecoveryState state,
-    LeaderVerification verification,
-    PastLosses losses,
-    Set<Integer> givenUp) {
+    PartitionImage partition, RecoveryState state, PastLosses losses, Set<Integer> givenUp) {
 
   public PartitionRecovery {
     if (!state.fits(partition)) {
@@ -33,19 +29,15 @@ public record PartitionRecovery(
   /** A partition of which nothing else is known. */
   public static PartitionRecovery of(PartitionImage partition, PastLosses losses) {
     RecoveryState state = fitted(new Serving(), partition);
-    return new PartitionRecovery(partition, state, LeaderVerification.NONE, losses, Set.of());
+    return new PartitionRecovery(partition, state, losses, Set.of());
   }
 
   public PartitionRecovery with(RecoveryState changed) {
-    return new PartitionRecovery(partition, changed, verification, losses, givenUp);
-  }
-
-  public PartitionRecovery with(LeaderVerification changed) {
-    return new PartitionRecovery(partition, state, changed, losses, givenUp);
+    return new PartitionRecovery(partition, changed, losses, givenUp);
   }
 
   public PartitionRecovery givingUp(List<Integer> brokers) {
-    return new PartitionRecovery(partition, state, verification, losses, Set.copyOf(brokers));
+    return new PartitionRecovery(partition, state, losses, Set.copyOf(brokers));
   }
 
   /** The state that follows from gaining or losing the leader, or from losing all candidates. */
@@ -68,7 +60,7 @@ public record PartitionRecovery(
    */
   public boolean awaitsVerification(int leaderEpoch, IntPredicate isRunning) {
     return partition.isr().size() <= 1
-        && verification.unverifiedEpoch() >= leaderEpoch
+        && losses.unverifiedEpoch() >= leaderEpoch
         && (!partition.elr().isEmpty()
             || partition.replicas().stream()
                 .anyMatch(broker -> broker != partition.leader() && isRunning.test(broker)));

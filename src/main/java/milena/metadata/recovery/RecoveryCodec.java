@@ -3,9 +3,11 @@ package milena.metadata.recovery;
 import static milena.metadata.RecoveryEntries.KEPT;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,10 +19,8 @@ import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.RecoveryState.AwaitingCandidate;
 import milena.metadata.recovery.RecoveryState.ComparingRunning;
 import milena.metadata.recovery.RecoveryState.Comparison;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.metadata.recovery.RecoveryState.Repairing;
 import milena.metadata.recovery.RecoveryState.Undeleted;
-import milena.metadata.recovery.ReplicaReport.Claim;
 
 /**
  * Converts between a {@link PartitionRecovery} and its {@link RecoveryEntries}. Entries that the
@@ -32,19 +32,17 @@ public final class RecoveryCodec {
   private static final String LOSS = "LOSS";
   private static final String POWER_LOSS = "POWER_LOSS";
   private static final String UNVERIFIED = "UNVERIFIED";
-  private static final String AUTHORED = "AUTHORED";
-  private static final String OVERRULED = "OVERRULED";
+  private static final String COMPARED = "OVERRULED";
   private static final String GIVEN_UP = "GIVEN_UP";
   private static final String DAMAGED = "DAMAGED";
   private static final String REPAIR = "REPAIR";
   private static final String INCOMPLETE = "INCOMPLETE";
   private static final String BASELINE = "baseline";
   private static final String AWAITED = "AWAITED";
-  private static final String WITNESSES = "WITNESSES";
   private static final String RUNNING_ONLY = "RUNNING_ONLY";
 
-  /** The claimant, 1 if it is certain, and the common epoch and end. */
-  private static final String DISPUTE = "dispute";
+  /** Up to release 0.7: the ISR and the ELR of a partition that a claim has stopped. */
+  private static final String WITNESSES = "WITNESSES";
 
   /** Before a broker id: the reporting broker's epoch, then the {@link EncodedLogEnd}. */
   private static final String END = "end.";
@@ -65,12 +63,7 @@ public final class RecoveryCodec {
       return PartitionRecovery.of(partition, PastLosses.NONE);
     }
     return new PartitionRecovery(
-        partition,
-        state(entries, partition, image),
-        new LeaderVerification(
-            number(entries, UNVERIFIED), number(entries, AUTHORED), brokers(entries, OVERRULED)),
-        losses(image, id),
-        brokers(entries, GIVEN_UP));
+        partition, state(entries, partition, image), losses(image, id), brokers(entries, GIVEN_UP));
   }
 
   /** The image need not have the partition. */
@@ -80,6 +73,8 @@ public final class RecoveryCodec {
         number(entries, UNCLEAN),
         number(entries, LOSS),
         number(entries, POWER_LOSS),
+        number(entries, UNVERIFIED),
+        brokers(entries, COMPARED),
         entries.lossEpochs());
   }
 
@@ -100,11 +95,13 @@ public final class RecoveryCodec {
     if (number(entries, RUNNING_ONLY) == partition.leaderEpoch()) {
       return new ComparingRunning(ends);
     }
-    List<Long> dispute = entries.longs(DISPUTE);
-    Set<Integer> witnesses = brokers(entries, WITNESSES);
-    if (!dispute.isEmpty() && !witnesses.isEmpty()) {
-      Claim claim = new Claim(dispute.get(1) != 0, dispute.get(2).intValue(), dispute.get(3));
-      return new Disputed(ends, dispute.get(0).intValue(), claim, witnesses, baseline);
+    Optional<Integer> witness =
+        entries.ints(WITNESSES).stream()
+            .filter(partition.replicas()::contains)
+            .max(Comparator.comparing(ends.reported()::containsKey));
+    if (witness.isPresent()) {
+      // The stored log ends were not compared with this baseline's, so the replicas report again.
+      return new AfterPowerLoss(new LogEnds(ends.incomplete(), Map.of()), witness.get(), Set.of());
     }
     return baseline.isPresent()
         ? new AfterPowerLoss(ends, baseline.getAsInt(), brokers(entries, AWAITED))
@@ -140,16 +137,14 @@ public final class RecoveryCodec {
       PartitionRecovery recovery, String topic, ClusterImage image) {
     RecoveryState state = recovery.state();
     PastLosses losses = recovery.losses();
-    LeaderVerification verification = recovery.verification();
     RecoveryEntries entries =
         RecoveryEntries.NONE
             .with(UNCLEAN, unlessNone(losses.uncleanEpoch()))
             .with(LOSS, unlessNone(losses.acceptedEpoch()))
             .with(POWER_LOSS, unlessNone(losses.powerLossEpoch()))
             .plusLossEpochs(topic, losses.riskyEpochs())
-            .with(UNVERIFIED, unlessNone(verification.unverifiedEpoch()))
-            .with(AUTHORED, unlessNone(verification.authoredEpoch()))
-            .with(OVERRULED, sorted(verification.overruled()))
+            .with(UNVERIFIED, unlessNone(losses.unverifiedEpoch()))
+            .with(COMPARED, sorted(losses.compared()))
             .with(GIVEN_UP, sorted(recovery.givenUp()))
             .with(INCOMPLETE, sorted(state.incomplete()))
             .with(BASELINE, unlessNone(state.baseline().orElse(-1)));
@@ -169,14 +164,6 @@ public final class RecoveryCodec {
       return entries.with(RUNNING_ONLY, List.of(recovery.partition().leaderEpoch()));
     } else if (state instanceof Undeleted undeleted) {
       return entries.with(KEPT, sorted(undeleted.kept()));
-    } else if (state instanceof Disputed disputed) {
-      Claim claim = disputed.claim();
-      int isCertain = claim.isCertain() ? 1 : 0;
-      return entries
-          .with(WITNESSES, sorted(disputed.witnesses()))
-          .with(
-              DISPUTE,
-              List.of(disputed.claimant(), isCertain, claim.commonEpoch(), claim.commonEnd()));
     }
     return entries;
   }

@@ -15,10 +15,8 @@ public sealed interface RecoveryEvent {
 
   /** What a broker's log directories show that a replica may have lost. */
   enum Loss {
-    /** The broker has stopped cleanly, or only its process has died. */
+    /** The broker has stopped cleanly, only its process has died, or it had fsynced the log. */
     NOTHING,
-    /** The machine has lost its page cache, but the replica had fsynced all it acknowledged. */
-    UNACKNOWLEDGED_RECORDS,
     /** The machine has lost its page cache. */
     UNFLUSHED_RECORDS,
     /** The replica's log directory is gone, or is an older copy. */

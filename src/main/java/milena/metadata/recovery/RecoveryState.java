@@ -4,7 +4,6 @@ import java.util.Collections;
 import java.util.OptionalInt;
 import java.util.Set;
 import milena.metadata.PartitionImage;
-import milena.metadata.recovery.ReplicaReport.Claim;
 
 /**
  * The controller's state of one partition. A <i>candidate</i> is a member of the ISR or the ELR, or
@@ -115,8 +114,8 @@ public sealed interface RecoveryState {
   }
 
   /**
-   * The candidates have lost only what they had not fsynced. The baseline must report, and the
-   * others get a limited time.
+   * The candidates have lost only what they had not fsynced, or a follower has claimed more than
+   * its leader had. The baseline must report, and the others get a limited time.
    *
    * @param awaited stopped replicas that may have committed records which the others have lost
    */
@@ -162,41 +161,6 @@ public sealed interface RecoveryState {
     @Override
     public Comparison with(LogEnds changed) {
       return of(changed, kept);
-    }
-  }
-
-  /**
-   * A follower has records that its leader lacked, so that leader was stopped.
-   *
-   * @param witnesses the other members of the ISR and ELR at that time, if they have lost nothing
-   *     since. Each has all that the stopped leader has committed
-   */
-  record Disputed(
-      LogEnds ends, int claimant, Claim claim, Set<Integer> witnesses, OptionalInt baseline)
-      implements Comparison {
-    public Disputed {
-      witnesses = Set.copyOf(witnesses);
-      require(!witnesses.isEmpty() && !witnesses.contains(claimant), "no witness");
-    }
-
-    static Comparison of(
-        LogEnds ends, int claimant, Claim claim, Set<Integer> witnesses, OptionalInt baseline) {
-      return witnesses.isEmpty()
-          ? Comparison.of(ends, baseline)
-          : new Disputed(ends, claimant, claim, witnesses, baseline);
-    }
-
-    @Override
-    public Comparison with(LogEnds changed) {
-      return new Disputed(changed, claimant, claim, witnesses, baseline);
-    }
-
-    Comparison with(OptionalInt changedBaseline) {
-      return new Disputed(ends, claimant, claim, witnesses, changedBaseline);
-    }
-
-    Comparison withoutWitness(int broker) {
-      return of(ends, claimant, claim, BrokerSets.minus(witnesses, broker), baseline);
     }
   }
 

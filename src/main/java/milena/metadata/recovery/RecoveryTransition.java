@@ -27,7 +27,6 @@ import milena.metadata.recovery.RecoveryState.AwaitingCandidate;
 import milena.metadata.recovery.RecoveryState.Comparing;
 import milena.metadata.recovery.RecoveryState.ComparingRunning;
 import milena.metadata.recovery.RecoveryState.Comparison;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.metadata.recovery.RecoveryState.Repairing;
 import milena.metadata.recovery.RecoveryState.Serving;
 import milena.metadata.recovery.RecoveryState.Undeleted;
@@ -46,7 +45,6 @@ public final class RecoveryTransition {
   private final List<PartitionImage> changes = new ArrayList<>();
   private PartitionImage partition;
   private RecoveryState state;
-  private LeaderVerification verification;
   private PastLosses losses;
   private Set<Integer> givenUp;
 
@@ -55,7 +53,6 @@ public final class RecoveryTransition {
     this.terms = terms;
     this.partition = before.partition();
     this.state = before.state();
-    this.verification = before.verification();
     this.losses = before.losses();
     this.givenUp = before.givenUp();
   }
@@ -86,8 +83,7 @@ public final class RecoveryTransition {
       electUncleanly(event instanceof EndReported report ? report.intervalsWaited() : 0);
     }
     return new Result(
-        new PartitionRecovery(partition, state, verification, losses, givenUp),
-        List.copyOf(changes));
+        new PartitionRecovery(partition, state, losses, givenUp), List.copyOf(changes));
   }
 
   // Elections by Kafka's rules.
@@ -97,7 +93,6 @@ public final class RecoveryTransition {
       onElectedFromOutsideIsr(now);
     } else if (now.isr().size() > partition.isr().size() && now.isr().containsAll(now.replicas())) {
       state = new Serving();
-      verification = LeaderVerification.NONE;
       losses = losses.settled();
       givenUp = Set.of();
     }
@@ -106,7 +101,6 @@ public final class RecoveryTransition {
 
   private void onElectedFromOutsideIsr(PartitionImage now) {
     int epoch = now.leaderEpoch();
-    boolean ledLast = now.leader() == partition.lastKnownLeader();
     if (!partition.elr().contains(now.leader())) {
       losses = losses.risky(epoch);
       if (!state.incomplete().isEmpty()) {
@@ -114,10 +108,7 @@ public final class RecoveryTransition {
       }
     }
     if (now.replicas().size() > 1) {
-      // Another replica than the last leader may rightly lack that one's uncommitted records.
-      int known = verification.authoredEpoch();
-      int authored = !ledLast ? -1 : known >= 0 ? known : partition.leaderEpoch() - 1;
-      verification = new LeaderVerification(epoch, authored, Set.of());
+      losses = losses.unverified(epoch, Set.of());
     }
   }
 
@@ -126,14 +117,10 @@ public final class RecoveryTransition {
   /** Elects the best running log, as soon as the running replicas have reported theirs. */
   private void electUncleanly(long intervalsWaited) {
     Election.elect(partition, terms).ifPresent(this::onChanged);
-    if (state instanceof Disputed disputed) {
-      settle(disputed); // a side may have reported before its broker was unfenced
-    }
     List<Integer> running = running(partition.replicas());
     if (partition.hasLeader()
         || running.isEmpty()
-        || state instanceof Undeleted undeleted && !running(undeleted.kept()).isEmpty()
-        || state instanceof Disputed disputed && choosesSide(disputed, running)) {
+        || state instanceof Undeleted undeleted && !running(undeleted.kept()).isEmpty()) {
       return;
     }
     LogEnds ends =
@@ -165,30 +152,9 @@ public final class RecoveryTransition {
     }
   }
 
-  /**
-   * If a dispute remains after its running sides have reported, neither log is the better one. The
-   * operator chooses by the order of the replicas.
-   *
-   * @return false if the dispute says nothing about the running replicas
-   */
-  private boolean choosesSide(Disputed disputed, List<Integer> running) {
-    Set<Integer> all = BrokerSets.plus(disputed.witnesses(), disputed.claimant());
-    List<Integer> sides = running.stream().filter(all::contains).toList();
-    if (sides.isEmpty()
-        || !disputed.claim().isCertain() && running(disputed.witnesses()).isEmpty()) {
-      return false;
-    }
-    if (sides.size() == 1 && disputed.claim().isCertain()
-        || disputed.ends().silent(sides).isEmpty()) {
-      leadUncleanly(sides.get(0));
-    }
-    return true;
-  }
-
   private void leadUncleanly(int winner) {
     int epoch = nextEpoch();
     losses = losses.risky(epoch).unclean(epoch).accepted(epoch);
-    verification = verification.authored(-1);
     // A reassignment goes on, so that a removed replica can return and set its records aside.
     change(partition.ledAloneBy(winner));
   }
@@ -199,12 +165,6 @@ public final class RecoveryTransition {
     givenUp = BrokerSets.minus(givenUp, broker);
     switch (loss) {
       case NOTHING -> {}
-      case UNACKNOWLEDGED_RECORDS -> {
-        if (partition.elr().contains(broker)) {
-          // Followers fetch a leader's records before its own fsync, and may now have more of them.
-          dropAsLastLeader(broker);
-        }
-      }
       case UNFLUSHED_RECORDS -> onPowerLoss(broker);
       case ANY_RECORDS -> {
         onReplaced(broker);
@@ -214,11 +174,7 @@ public final class RecoveryTransition {
   }
 
   private void onPowerLoss(int broker) {
-    boolean hadAll =
-        state instanceof Disputed disputed
-            // Only an operator may give up the records of a certain claim.
-            ? disputed.witnesses().contains(broker) && !disputed.claim().isCertain()
-            : partition.isCandidate(broker);
+    boolean hadAll = partition.isCandidate(broker);
     if (state instanceof Undeleted undeleted) {
       hadAll = undeleted.kept().equals(Set.of(broker));
       state = Undeleted.of(undeleted.ends(), BrokerSets.minus(undeleted.kept(), broker));
@@ -247,9 +203,7 @@ public final class RecoveryTransition {
   }
 
   private void setBaseline(OptionalInt baseline) {
-    if (state instanceof Disputed disputed) {
-      state = disputed.with(baseline);
-    } else if (state instanceof Comparison comparison) {
+    if (state instanceof Comparison comparison) {
       state = Comparison.of(comparison.ends(), baseline);
     } else {
       state = new AwaitingCandidate(state.incomplete(), baseline);
@@ -265,11 +219,7 @@ public final class RecoveryTransition {
     dropAsLastLeader(broker);
   }
 
-  /** The replica may have lost records, so it no longer shows which ones are committed. */
   private void expel(int broker) {
-    if (state instanceof Disputed disputed) {
-      state = disputed.withoutWitness(broker);
-    }
     Election.withoutReplica(partition, broker, terms).ifPresent(this::onChanged);
   }
 
@@ -290,9 +240,7 @@ public final class RecoveryTransition {
     }
     LogEnds ends = earlier.ends().with(report.broker(), report.end());
     state = earlier.with(ends);
-    if (state instanceof Disputed disputed) {
-      settle(disputed);
-    } else if (state instanceof AfterPowerLoss powerLoss) {
+    if (state instanceof AfterPowerLoss powerLoss) {
       compareAfterPowerLoss(powerLoss, report);
     } else if (state instanceof Undeleted undeleted && !running(undeleted.kept()).isEmpty()) {
       compareRunning(ends);
@@ -306,10 +254,7 @@ public final class RecoveryTransition {
     if (ends.silent(running).isEmpty()) {
       List<Integer> complete =
           running.stream().filter(each -> !ends.incomplete().contains(each)).toList();
-      // A kept log may have lost power while its topic was deleted, so the others must not
-      // truncate.
-      verification = verification.unverified(nextEpoch());
-      resumeWith(List.of(best(ends, complete).orElseThrow()));
+      resumeWith(best(ends, complete).orElseThrow(), running);
     }
   }
 
@@ -353,17 +298,15 @@ public final class RecoveryTransition {
             .anyMatch(each -> !best.includesCommitted(each) || each.hasUnknownLoss());
     boolean isPowerLoss = state instanceof AfterPowerLoss;
     int epoch = nextEpoch();
-    verification = verification.overrulingOnly(BrokerSets.minus(brokers, silent));
-    if (isPowerLoss || !silent.isEmpty()) {
-      verification = verification.unverified(epoch); // or a late follower would delete its records
-    }
+    Set<Integer> compared = BrokerSets.minus(brokers, silent);
     losses = isPowerLoss ? losses.powerLoss(epoch) : losses;
     losses = mayHaveLost ? losses.accepted(epoch) : losses;
     if (mayHaveLost || isPowerLoss) {
       losses = losses.risky(epoch);
-      resume(partition.stopped(List.of(), winner)); // as the last known leader, not as eligible
+      // As the last known leader, not as eligible.
+      resume(partition.stopped(List.of(), winner), compared);
     } else {
-      resumeWith(List.of(winner));
+      resumeWith(winner, compared);
     }
   }
 
@@ -375,58 +318,19 @@ public final class RecoveryTransition {
             .toList());
   }
 
-  // Disputes.
-
+  /** A follower has records that may be acknowledged, and its leader had committed none there. */
   private void onClaimed(int claimant, Claim claim) {
     if (!partition.hasLeader()
         || partition.leader() == claimant
         || !terms.canLead().test(claimant)) {
       return;
     }
-    if (claim.isCertain() && partition.elr().contains(claimant)) {
-      // Nothing was committed since it left the ISR. A claim in doubt doesn't outweigh what the
-      // leader has acknowledged with acks=1 meanwhile.
-      verification = verification.overruling(partition.isr());
-      resumeWith(List.of(claimant));
-      return;
-    }
-    Set<Integer> witnesses =
-        BrokerSets.minus(BrokerSets.plus(partition.isr(), partition.elr()), claimant);
-    state = new Disputed(LogEnds.NONE, claimant, claim, witnesses, OptionalInt.empty());
-    change(partition.stopped(List.of(), NO_LEADER));
-  }
-
-  private void settle(Disputed disputed) {
-    Claim claim = disputed.claim();
-    Set<Integer> witnesses = disputed.witnesses();
-    List<LogEnd> testimony = disputed.ends().of(List.copyOf(witnesses));
-    if (testimony.isEmpty()) {
-      return;
-    }
-    int claimant = disputed.claimant();
-    Optional<LogEnd> claimed = disputed.ends().of(claimant);
-    // Whether the claimant has all that the stopped leader may have committed.
-    boolean hasAll =
-        testimony.stream().anyMatch(claim::covers)
-            || claim.isCertain()
-                && claimed.filter(end -> testimony.stream().anyMatch(end::continues)).isPresent();
-    if (claimed.filter(end -> end.offset() <= claim.commonEnd()).isPresent()) {
-      resumeWith(witnesses); // the claimant has lost its records since
-    } else if (hasAll) {
-      if (claimed.isPresent() && terms.canLead().test(claimant)) {
-        verification = verification.overruling(witnesses);
-        resumeWith(List.of(claimant));
-      } else if (!claim.isCertain() && !terms.canLead().test(claimant)) {
-        // A late claim may have taken it out of the ISR, so it must not delete its records.
-        verification = verification.unverified(nextEpoch());
-        resumeWith(witnesses);
-      }
-    } else if (!claim.isCertain()) {
-      verification = verification.overruling(List.of(claimant));
-      resumeWith(witnesses);
-    } else if (terms.unclean()) {
-      losses = losses.unclean(nextEpoch()).risky(nextEpoch());
-      resumeWith(witnesses);
+    if (claim == Claim.CERTAIN && partition.elr().contains(claimant)) {
+      resumeWith(claimant, partition.isr()); // nothing was committed since it left the ISR
+    } else {
+      // The leader may have committed more by now, so only a log that continues its log can win.
+      state = Comparison.of(LogEnds.NONE, OptionalInt.of(partition.leader()));
+      change(partition.stopped(List.of(), NO_LEADER));
     }
   }
 
@@ -458,21 +362,14 @@ public final class RecoveryTransition {
 
   // Changes of the partition.
 
-  /** Makes these replicas the only eligible ones, and elects one of them. */
-  private void resumeWith(Collection<Integer> complete) {
-    List<Integer> eligible =
-        complete.stream().filter(partition.replicas()::contains).sorted().toList();
-    PartitionImage stopped = partition.stopped(eligible, NO_LEADER);
-    if (eligible.size() > 1) {
-      // The witnesses' logs were not compared with each other.
-      verification = verification.unverified(stopped.leaderEpoch() + 1);
-    }
-    resume(stopped);
+  /** Makes the replica the only eligible one, and elects it. */
+  private void resumeWith(int complete, Collection<Integer> compared) {
+    resume(partition.stopped(List.of(complete), NO_LEADER), compared);
   }
 
-  private void resume(PartitionImage stopped) {
+  private void resume(PartitionImage stopped, Collection<Integer> compared) {
     state = new Comparing(LogEnds.NONE);
-    verification = verification.authored(-1);
+    losses = losses.unverified(stopped.leaderEpoch() + 1, compared);
     change(stopped);
     Election.elect(stopped, terms).ifPresent(this::change);
   }

@@ -35,7 +35,7 @@ public record Truncation(Action action, long offset, Verdict verdict, long from)
     SET_ASIDE,
     /** This replica has acknowledged them with acks=1 as a leader. */
     SET_ASIDE_AS_UNREPLICATED,
-    /** They may have been acknowledged, and an election has given them up. */
+    /** They may have been acknowledged, and the partition has gone on without them. */
     SET_ASIDE_AS_LOST,
     /** They stay, since the leader has lost them. */
     KEEP,
@@ -52,10 +52,7 @@ public record Truncation(Action action, long offset, Verdict verdict, long from)
   }
 
   /** The report of a follower that keeps the records. */
-  public Claim claim(LogFacts log) {
-    int commonEpoch = log.epochBefore(from);
-    // At the log start, the first kept record's epoch is the only bound for those before it.
-    return new Claim(
-        verdict == Verdict.KEEP, commonEpoch >= 0 ? commonEpoch : log.epochBefore(from + 1), from);
+  public Claim claim() {
+    return verdict == Verdict.KEEP ? Claim.CERTAIN : Claim.IN_DOUBT;
   }
 }

@@ -28,8 +28,8 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
    * The leader's log, as its response shows it.
    *
    * @param commonEnd up to which the leader has found no divergence
-   * @param gapEnd compaction has left no records from the common end up to here; 0 if that is
-   *     unknown
+   * @param gapEnd from the common end up to here, the leader may only lack the epochs of records
+   *     that compaction has removed; 0 for no such offsets
    */
   public record Leaders(long start, long highWatermark, Fit fit, long commonEnd, long gapEnd) {
     public Leaders(long start, long highWatermark, Fit fit, long commonEnd) {
@@ -45,15 +45,6 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
     /** The logs have one history, but compaction has removed from one what the other needs. */
     OUTRUN
   }
-
-  /**
-   * Records in the range of the leader's log that it lacks.
-   *
-   * @param offset the first one
-   * @param lastEpoch the leader epoch of the last one
-   * @param highWatermark the follower's
-   */
-  record Cut(long offset, int lastEpoch, long highWatermark, long leadersHighWatermark) {}
 
   public Truncation decide(Own own, Leaders leaders) {
     boolean isCandidate = partition().isCandidate(self);
@@ -100,7 +91,7 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
     long from = isOtherHistory ? first : lacked;
     Verdict verdict = Verdict.DELETE;
     if (lacked < own.end) {
-      verdict = judge(new Cut(lacked, own.lastEpoch, own.highWatermark, leaders.highWatermark));
+      verdict = judge(lacked, own, leaders);
     }
     if (verdict == Verdict.KEEP_IN_DOUBT
         && offset < leaders.commonEnd
@@ -120,35 +111,26 @@ public record TruncationRules(int self, ReplicaState state, PartitionRecovery re
   }
 
   /**
-   * A follower's high watermark lags the acknowledgements, after a crash by seconds. So the kind of
-   * the election decides: records above it count as uncommitted only if the leader came from the
-   * ISR.
+   * Judges the records from this offset on, which the leader lacks. A follower's high watermark
+   * lags the acknowledgements, after a crash by seconds. So records above it count as uncommitted
+   * only if each leader since then came from the ISR.
    */
-  Verdict judge(Cut cut) {
-    LeaderVerification verification = recovery.verification();
-    boolean isCommitted = cut.offset < cut.highWatermark;
-    boolean isLeadersOwn = cut.lastEpoch == verification.authoredEpoch();
-    boolean isOverruled = verification.overruled().contains(self);
-    boolean canTakeOver = !isOverruled && cut.leadersHighWatermark <= cut.offset;
-    Verdict givenUp =
-        mayHaveLost(cut.lastEpoch) ? Verdict.SET_ASIDE_AS_LOST : Verdict.SET_ASIDE_AS_UNCOMMITTED;
-    if (predatesUncleanElection(cut.lastEpoch)) {
-      return Verdict.SET_ASIDE_AS_LOST;
-    } else if (predatesPowerLoss(cut.lastEpoch)
-        || isCommitted && state.mayBeOlderCopy() && !isLeadersOwn
-        || (isCommitted || isLeadersOwn) && isAddedAgain()) {
-      return canTakeOver ? Verdict.KEEP_IN_DOUBT : Verdict.SET_ASIDE_AS_LOST;
-    } else if (isCommitted || isLeadersOwn) {
-      return Verdict.KEEP;
+  private Verdict judge(long offset, Own own, Leaders leaders) {
+    boolean isCommitted = offset < own.highWatermark;
+    boolean isUnverified = own.lastEpoch < recovery.losses().unverifiedEpoch();
+    if (isCommitted || mayHaveLost(own.lastEpoch)) {
+      boolean isTooLate =
+          leaders.highWatermark > offset
+              || predatesUncleanElection(own.lastEpoch)
+              || isUnverified && recovery.losses().compared().contains(self);
+      if (isTooLate) {
+        return Verdict.SET_ASIDE_AS_LOST;
+      }
+      return isCommitted && !state.mayBeOlderCopy() ? Verdict.KEEP : Verdict.KEEP_IN_DOUBT;
     } else if (isAddedAgain()) {
       return Verdict.SET_ASIDE;
-    } else if (isOverruled) {
-      return givenUp;
-    } else if (cut.lastEpoch >= verification.unverifiedEpoch()
-        || partition().isr().contains(self)) {
-      return Verdict.DELETE;
     }
-    return canTakeOver && !state.mayBeOlderCopy() ? Verdict.KEEP_IN_DOUBT : givenUp;
+    return isUnverified ? Verdict.SET_ASIDE_AS_UNCOMMITTED : Verdict.DELETE;
   }
 
   /** The partition may have accepted any loss while this broker had no replica of it. */

@@ -1,6 +1,6 @@
 /**
  * This package decides who leads, and what followers keep, after replicas have lost records. It has
- * two state machines, which docs/internals/replica-recovery.md draws:
+ * two state machines, which docs/internals/replica-recovery.md explains:
  *
  * <ul>
  *   <li>The controller's {@link milena.metadata.recovery.RecoveryState} of a partition changes in

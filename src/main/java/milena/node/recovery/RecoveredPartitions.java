@@ -15,7 +15,6 @@ import milena.metadata.PartitionImage;
 import milena.metadata.RecoveryEntries;
 import milena.metadata.Rollback;
 import milena.metadata.TopicEvent;
-import milena.metadata.recovery.LeaderVerification;
 import milena.metadata.recovery.PartitionRecovery;
 import milena.metadata.recovery.RecoveryCodec;
 import milena.node.recovery.Inventory.Replica;
@@ -44,8 +43,6 @@ record RecoveredPartitions(List<Inventory> survivors, RecoveryReport report) {
       PartitionRecovery recovery =
           PartitionRecovery.of(stopped, RecoveryCodec.losses(topic.source(), id).settled());
       if (leader.isPresent() && assigned.replicas().size() > 1) {
-        // If a lost broker returns with more records, it must not delete them as uncommitted.
-        recovery = recovery.with(LeaderVerification.NONE.overrulingOnly(assigned.replicas()));
         // The survivors compare their logs if the leader proves to be a copy, or damaged.
         recovery = recovery.givingUp(absent(assigned));
       }

@@ -18,6 +18,8 @@ import milena.broker.partition.PartitionReplica.Fetched;
 import milena.common.OffsetAndEpoch;
 import milena.common.config.TestSettings;
 import milena.log.TieredLog;
+import milena.log.TruncatedRecords;
+import milena.log.TruncatedRecords.Standing;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogFiles;
 import milena.record.RecordBatch;
@@ -67,27 +69,18 @@ public class CompactedFollowerTest extends JUnitSuite {
   }
 
   @Test
-  public void setsAsideTheRecordsThatTheLeaderHasCompacted() throws IOException {
-    assertEquals(at(100), respond(200, firstEpochEndsAt(250, 0)));
-    assertLog(200, false);
-    assertEquals(at(100), respond(100, AGREES, batch(250, 3)));
+  public void setsAsideTheRecordsThatTheLeaderHasCompactedAndReportsNoLoss() throws IOException {
+    assertEquals(at(100), respond(200, firstEpochEndsAt(250)));
     assertLog(100, true);
+    assertEquals(List.of(Standing.UNKNOWN), standings());
     respond(100, AGREES, batch(250, 3));
     assertLog(251, true);
   }
 
   @Test
-  public void keepsItsLogIfTheLeaderHasAnotherRecordThere() throws IOException {
-    respond(200, firstEpochEndsAt(250, 0));
-    assertTrue(respond(100, AGREES, batch(199, 1)) instanceof Rejected);
-    assertLog(200, false);
-  }
-
-  @Test
-  public void keepsItsLogIfTheLeadersNextEpochStartsWithinIt() throws IOException {
-    respond(200, firstEpochEndsAt(150, 0));
-    assertTrue(respond(100, AGREES, batch(250, 3)) instanceof Rejected);
-    assertLog(200, false);
+  public void reportsALossIfTheLeadersNextEpochStartsWithinItsLog() throws IOException {
+    assertEquals(at(100), respond(200, firstEpochEndsAt(150)));
+    assertEquals(List.of(Standing.ACKNOWLEDGED), standings());
   }
 
   @Test
@@ -97,28 +90,16 @@ public class CompactedFollowerTest extends JUnitSuite {
     assertLog(200, false);
   }
 
-  @Test
-  public void waitsForABatchOfTheLeader() throws IOException {
-    respond(200, firstEpochEndsAt(250, 0));
-    assertEquals(at(100), respond(100, AGREES));
-    assertLog(200, false);
-  }
-
-  @Test
-  public void comparesAgainAfterTheLeadersRetention() throws IOException {
-    respond(200, firstEpochEndsAt(250, 0));
-    respond(100, new Response(LEADERS_END, 150, null, true));
-    assertEquals(at(150), respond(200, firstEpochEndsAt(250, 150)));
-    respond(150, new Response(LEADERS_END, 150, null, false), batch(250, 3));
-    assertLog(100, true);
+  private List<Standing> standings() throws IOException {
+    return TruncatedRecords.in(directory).stream().map(TruncatedRecords.Kept::standing).toList();
   }
 
   private static Position at(long offset) {
     return new Position(Replicas.id(0), EPOCH, offset, 1, 0);
   }
 
-  private static Response firstEpochEndsAt(long offset, long logStart) {
-    return new Response(LEADERS_END, logStart, new OffsetAndEpoch(offset, 1), false);
+  private static Response firstEpochEndsAt(long offset) {
+    return new Response(LEADERS_END, 0, new OffsetAndEpoch(offset, 1), false);
   }
 
   private static ByteBuffer batch(long offset, int epoch) {

@@ -25,19 +25,18 @@ import milena.metadata.PreviousStop;
 import milena.metadata.RecoveryEntries;
 import milena.metadata.TopicEvent.PartitionChanged;
 import milena.metadata.recovery.AheadOfMetadata;
-import milena.metadata.recovery.LeaderVerification;
 import milena.metadata.recovery.LogEnd;
 import milena.metadata.recovery.LogEnd.Condition;
 import milena.metadata.recovery.LogEnds;
 import milena.metadata.recovery.LogReport;
 import milena.metadata.recovery.PartitionRecovery;
+import milena.metadata.recovery.PastLosses;
 import milena.metadata.recovery.RecoveryCodec;
 import milena.metadata.recovery.RecoveryEvent;
 import milena.metadata.recovery.RecoveryEvent.Loss;
 import milena.metadata.recovery.RecoveryEvent.Returned;
 import milena.metadata.recovery.RecoveryState;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.metadata.recovery.RecoveryState.Undeleted;
 import milena.metadata.recovery.ReplicaReport;
 import milena.metadata.recovery.ReplicaReport.Claim;
@@ -100,9 +99,7 @@ public class LogComparisonTest extends JUnitSuite {
   @Test
   public void aLossIsNotedOnlyIfNoLogReachesACommittedOffset() {
     assertEquals(2, winnerOf(shortened(5, 10), end(0, 10)));
-    assertEquals(
-        List.of(-1, -1),
-        List.of(recovery().losses().acceptedEpoch(), recovery().verification().unverifiedEpoch()));
+    assertEquals(-1, recovery().losses().acceptedEpoch());
 
     assertEquals(2, winnerOf(shortened(5, 11), end(0, 10)));
     assertEquals(partition().leaderEpoch(), recovery().losses().acceptedEpoch());
@@ -159,7 +156,7 @@ public class LogComparisonTest extends JUnitSuite {
 
     report(2, end(0, 7));
     assertEquals(2, partition().leader());
-    assertEquals(partition().leaderEpoch(), recovery().verification().unverifiedEpoch());
+    assertEquals(partition().leaderEpoch(), recovery().losses().unverifiedEpoch());
 
     image = waiting;
     report(2, shortened(7, 9));
@@ -245,74 +242,18 @@ public class LogComparisonTest extends JUnitSuite {
   }
 
   @Test
-  public void aWitnessThatLosesPowerBecomesTheBaselineInstead() {
-    offline(disputed(false));
-    on(new Returned(3, Loss.UNFLUSHED_RECORDS));
-    assertEquals(OptionalInt.empty(), recovery().state().baseline());
-
-    for (int witness : List.of(2, 1)) {
-      on(new Returned(witness, Loss.UNFLUSHED_RECORDS));
-      assertFalse(recovery().state() instanceof Disputed now && now.witnesses().contains(witness));
-      assertEquals(OptionalInt.of(2), recovery().state().baseline());
-    }
-  }
-
-  @Test
-  public void theWitnessesResumeUnverifiedIfTheClaimantHasLostItsRecords() {
-    offline(disputed(true));
-    report(3, end(0, 5));
-    report(1, end(0, 5));
-    assertEquals(1, partition().leader());
-    assertEquals(partition().leaderEpoch(), recovery().verification().unverifiedEpoch());
-  }
-
-  @Test
-  public void aCertainClaimWinsIfAWitnessHasTheClaimedRecords() {
-    offline(disputed(true));
-    report(1, end(1, 8));
-    report(3, end(0, 9));
-    assertFalse(partition().hasLeader());
-
-    report(2, end(0, 7));
-    assertEquals(3, partition().leader());
-  }
-
-  @Test
-  public void onlyACertainClaimWaitsForItsStoppedClaimant() {
-    for (boolean isCertain : List.of(true, false)) {
-      offline(disputed(isCertain));
-      fence(3);
-      report(1, end(0, 5));
-      assertEquals(isCertain ? NO_LEADER : 1, partition().leader());
-    }
-  }
-
-  @Test
-  public void aSoleWitnessLeadsUnverifiedIfTheClaimantHasStoppedWithoutAReport() {
-    offline(new Disputed(LogEnds.NONE, 3, new Claim(false, 0, 5), Set.of(1), OptionalInt.empty()));
+  public void theLeaderResumesIfTheClaimantStopsBeforeItsReport() {
+    offline();
+    image = image.apply(new PartitionChanged(ID, partition().ledBy(1, List.of(1))));
+    fence(2);
+    report(3, Claim.CERTAIN);
     fence(3);
     report(1, end(0, 5));
-    assertEquals(1, partition().leader());
-    assertEquals(partition().leaderEpoch(), recovery().verification().unverifiedEpoch());
-  }
-
-  @Test
-  public void aClaimInDoubtWaitsForTheLogEndOfItsRunningClaimant() {
-    offline(disputed(false));
+    nowMs += AfterPowerLoss.INTERVALS_FOR_STOPPED_BROKER;
     report(1, end(0, 5));
-    assertFalse(partition().hasLeader());
-    report(3, end(0, 9));
-    assertEquals(3, partition().leader());
-    assertEquals(-1, recovery().verification().unverifiedEpoch());
-  }
 
-  @Test
-  public void divergedLogsContinueByThemselvesIfUncleanElectionsAreAllowed() {
-    rules = new ElectionRules(1, true);
-    offline(disputed(true));
-    report(1, end(1, 8));
     assertEquals(1, partition().leader());
-    assertEquals(partition().leaderEpoch(), recovery().losses().uncleanEpoch());
+    assertEquals("the claimant may try again", Set.of(1), recovery().losses().compared());
   }
 
   @Test
@@ -320,9 +261,9 @@ public class LogComparisonTest extends JUnitSuite {
     offline();
     image = image.apply(new PartitionChanged(ID, partition().stopped(List.of(3), NO_LEADER)));
     image = image.apply(new PartitionChanged(ID, partition().ledBy(1, List.of(1))));
-    report(3, new Claim(true, 0, 5));
+    report(3, Claim.CERTAIN);
     assertEquals(3, partition().leader());
-    assertEquals(Set.of(1), recovery().verification().overruled());
+    assertEquals(Set.of(1), recovery().losses().compared());
   }
 
   @Test
@@ -345,10 +286,10 @@ public class LogComparisonTest extends JUnitSuite {
   @Test
   public void aLeaderStaysUnverifiedUntilAllReplicasHaveJoinedIt() {
     offline();
-    store(recovery().with(new LeaderVerification(2, -1, Set.of())));
+    store(PartitionRecovery.of(partition(), new PastLosses(-1, -1, -1, 2, Set.of(), List.of())));
     image = image.apply(new PartitionChanged(ID, partition().ledBy(1, List.of(1))));
     expandIsrTo(1, 2);
-    assertEquals(2, recovery().verification().unverifiedEpoch());
+    assertEquals(2, recovery().losses().unverifiedEpoch());
     expandIsrTo(1, 2, 3);
     assertEquals(RecoveryEntries.NONE, RecoveryEntries.of(image, ID));
   }
@@ -360,12 +301,6 @@ public class LogComparisonTest extends JUnitSuite {
     image =
         Images.after(
             image, new InSyncDecisions(rules).alter(image, 1, brokerEpoch(1), List.of(change)));
-  }
-
-  /** Broker 3 claims the records from offset 5 on, which brokers 1 and 2 lack. */
-  private static Disputed disputed(boolean isCertain) {
-    Claim claim = new Claim(isCertain, 0, 5);
-    return new Disputed(LogEnds.NONE, 3, claim, Set.of(1, 2), OptionalInt.empty());
   }
 
   private static LogEnd end(int epoch, long offset) {

@@ -31,8 +31,6 @@ import milena.metadata.recovery.LogFacts;
 import milena.metadata.recovery.LogReport;
 import milena.metadata.recovery.PartitionRecovery;
 import milena.metadata.recovery.RecoveryCodec;
-import milena.metadata.recovery.RecoveryEvent.Loss;
-import milena.metadata.recovery.RecoveryEvent.Returned;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.ReplicaEvidence;
 import milena.metadata.recovery.ReplicaReport;
@@ -176,22 +174,22 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     stop(3, 2, 1);
     unfence(1);
     unfence(2);
-    // Broker 1 wrote these records itself, so they count although the high watermark lags.
-    assertEquals(Verdict.KEEP, verdict(evidence(2), 5, 0, 0, 5));
-    report(2, new Claim(true, 0, 5));
-    report(2, end(0, 10, 0));
-    ClusterImage disputed = image;
+    assertEquals(Verdict.KEEP, verdict(evidence(2), 5, 0, 8, 5));
+    unfence(3);
+    report(2, Claim.CERTAIN);
+    report(2, end(0, 10, 8));
+    report(3, end(0, 2, 2));
+    ClusterImage comparing = image;
 
     report(1, end(0, 5, 5));
     assertEquals(2, partition().leader());
-    assertEquals(List.of(), RecoveryEntries.of(image, ID).lossEpochs());
+    assertFalse(evidence(2).isElectedWithLoss());
 
-    image = disputed;
-    report(1, end(2, 6, 6));
-    assertFalse(partition().hasLeader());
-    electUncleanly();
+    image = comparing;
+    report(1, end(2, 6, 5));
     assertEquals(1, partition().leader());
-    assertEquals(List.of(partition().leaderEpoch()), RecoveryEntries.of(image, ID).lossEpochs());
+    assertTrue(evidence(1).isElectedWithLoss());
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, verdict(evidence(2), 5, 0, 8, 5));
   }
 
   @Test
@@ -221,16 +219,18 @@ public class RecoveryDecisionsTest extends JUnitSuite {
     stop(3, 1, 2);
     unfence(2);
     unfence(1);
+    unfence(3);
     assertTrue(partition().elr().contains(1));
-    report(1, new Claim(false, 0, 5));
+    report(1, Claim.IN_DOUBT);
     report(1, end(0, 6, 5));
-    ClusterImage disputed = image;
+    report(3, end(0, 2, 2));
+    ClusterImage comparing = image;
 
     report(2, end(3, 1000, 5)); // written with acks=1
     assertEquals(2, partition().leader());
-    assertEquals(Verdict.SET_ASIDE_AS_UNCOMMITTED, verdict(evidence(1), 5, 0, 5, 5));
+    assertFalse(verdict(evidence(1), 5, 0, 5, 5).keeps());
 
-    image = disputed;
+    image = comparing;
     report(2, end(0, 5, 5));
     assertEquals(1, partition().leader());
   }
@@ -301,19 +301,6 @@ public class RecoveryDecisionsTest extends JUnitSuite {
   }
 
   @Test
-  public void aLeaderThatHasFsyncedMayLackRecordsThatItHadNotAcknowledged() {
-    stop(3, 2, 1);
-    MetadataDelta delta = new MetadataDelta(image);
-    new RecoveryDecisions(rules).apply(delta, ID, new Returned(1, Loss.UNACKNOWLEDGED_RECORDS));
-    image = delta.image();
-    unfence(1);
-
-    assertEquals(1, partition().leader());
-    assertFalse(evidence(1).isElectedWithLoss());
-    assertEquals(Verdict.SET_ASIDE_AS_UNCOMMITTED, verdict(evidence(2), 5, 0, 5, 6));
-  }
-
-  @Test
   public void afterAPowerLossARunningReplicaGetsMoreTimeThanAStoppedOne() {
     losePowerAndRestart(1, 2);
     report(1, end(0, 5, 5));
@@ -324,7 +311,7 @@ public class RecoveryDecisionsTest extends JUnitSuite {
 
     report(2, end(0, 7, 5));
     assertEquals(2, partition().leader());
-    assertEquals(Verdict.KEEP_IN_DOUBT, verdict(evidence(3), 7, 0, 9, 7));
+    assertEquals(Verdict.KEEP_IN_DOUBT, verdict(evidence(3), 7, 0, 7, 7));
     assertEquals(Verdict.SET_ASIDE_AS_LOST, verdict(evidence(3), 7, 0, 9, 8));
 
     image = waiting;

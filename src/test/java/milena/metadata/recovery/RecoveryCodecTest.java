@@ -20,7 +20,6 @@ import milena.metadata.recovery.LogReport.Kind;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.RecoveryState.AwaitingCandidate;
 import milena.metadata.recovery.RecoveryState.Comparing;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.metadata.recovery.RecoveryState.Repairing;
 import milena.metadata.recovery.RecoveryState.Serving;
 import milena.metadata.recovery.RecoveryState.Undeleted;
@@ -40,7 +39,6 @@ public class RecoveryCodecTest extends JUnitSuite {
   @Test
   public void eachStateKeepsItsEntries() {
     LogEnds ends = LogEnds.NONE.with(2, new LogEnd(3, 100, Condition.INTACT, 90));
-    Claim claim = new Claim(true, 3, 80);
     assertStored(LED, new Repairing(Set.of(2), true), "DAMAGED=2,REPAIR=5");
     assertStored(
         LED.stopped(List.of(3), 1),
@@ -60,22 +58,21 @@ public class RecoveryCodecTest extends JUnitSuite {
         new AfterPowerLoss(LogEnds.NONE.with(2, forked), 1, Set.of()),
         "end.2=102 3 100 90 0 -1 -1 2,baseline=1");
     assertStored(STOPPED, new Undeleted(LogEnds.NONE, Set.of(2, 1)), "KEPT=1 2");
-    assertStored(
-        STOPPED,
-        new Disputed(ends, 3, claim, Set.of(2, 1), OptionalInt.of(1)),
-        "WITNESSES=1 2,end.2=102 3 100 90 0 -1 -1,baseline=1,dispute=3 1 3 80");
+  }
+
+  @Test
+  public void aDisputeOfAnEarlierReleaseBecomesAComparisonWithAWitnessThatHasReported() {
+    assertEquals(
+        new AfterPowerLoss(LogEnds.NONE, 2, Set.of()),
+        read(STOPPED, "WITNESSES=1 2,end.2=102 3 100 90 0 -1 -1,dispute=3 1 3 80").state());
   }
 
   @Test
   public void valuesThatOutliveAStateKeepTheirEntries() {
     assertStored(
         new PartitionRecovery(
-            LED,
-            new Serving(),
-            new LeaderVerification(5, 0, Set.of(2)),
-            new PastLosses(1, 2, 3, List.of(3, 1)),
-            Set.of(3)),
-        "UNVERIFIED=5,AUTHORED=0,OVERRULED=2,UNCLEAN=1,LOSS=2,POWER_LOSS=3,losses=3 1,GIVEN_UP=3");
+            LED, new Serving(), new PastLosses(1, 2, 3, 5, Set.of(2), List.of(3, 1)), Set.of(3)),
+        "UNVERIFIED=5,OVERRULED=2,UNCLEAN=1,LOSS=2,POWER_LOSS=3,losses=3 1,GIVEN_UP=3");
   }
 
   @Test
@@ -101,11 +98,7 @@ public class RecoveryCodecTest extends JUnitSuite {
   public void everyReportArrivesAsItWasSent() {
     for (ReplicaReport report :
         List.of(
-            new Claim(true, 2, 7),
-            new Claim(false, -1, 0),
-            new AheadOfMetadata(6, -1),
-            Scan.DAMAGED,
-            Scan.INTACT)) {
+            Claim.CERTAIN, Claim.IN_DOUBT, new AheadOfMetadata(6, -1), Scan.DAMAGED, Scan.INTACT)) {
       assertEquals(report, LogReport.of(ID, 5, report).decode());
     }
     for (Condition condition : Condition.values()) {

@@ -17,21 +17,24 @@ import milena.metadata.PartitionImage;
 import milena.metadata.recovery.LogEnd.Condition;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.RecoveryState.Repairing;
-import milena.metadata.recovery.ReplicaReport.Claim;
 import milena.metadata.recovery.ReplicaReport.Scan;
 import milena.metadata.recovery.ReplicaState.Incomplete;
 import milena.metadata.recovery.ReplicaState.Intact;
 import milena.metadata.recovery.ReplicaState.Unconfirmed;
 import milena.metadata.recovery.ReplicaTransition.Decided;
-import milena.metadata.recovery.Truncation.Action;
 import milena.metadata.recovery.Truncation.Verdict;
-import milena.metadata.recovery.TruncationRules.Cut;
+import milena.metadata.recovery.TruncationRules.Fit;
+import milena.metadata.recovery.TruncationRules.Leaders;
+import milena.metadata.recovery.TruncationRules.Own;
 import org.junit.Test;
 import org.scalatestplus.junit.JUnitSuite;
 
 /** Broker 1 leads in epoch 5, broker 2 is in sync, and broker 3 is not. */
 public class ReplicaEvidenceTest extends JUnitSuite {
   private static final long NEXT_PRODUCER_ID = 1_000;
+
+  /** The leader lacks the follower's records from this offset on. */
+  private record Cut(long offset, int lastEpoch, long highWatermark, long leadersHighWatermark) {}
 
   /** The follower has records of epoch 3 from offset 7 on, and knows that they are committed. */
   private static final Cut COMMITTED = new Cut(7, 3, 9, 7);
@@ -52,28 +55,24 @@ public class ReplicaEvidenceTest extends JUnitSuite {
   public void committedRecordsAreGivenUpOnlyForAnElectionAfterTheirEpoch() {
     PastLosses losses = PastLosses.NONE.unclean(3).powerLoss(3);
     recovery = PartitionRecovery.of(partition, losses);
-    assertEquals(Verdict.KEEP, rulesAt(3).judge(COMMITTED));
+    assertEquals(Verdict.KEEP, judge(COMMITTED));
     recovery = PartitionRecovery.of(partition, losses.unclean(4));
-    assertEquals(Verdict.SET_ASIDE_AS_LOST, rulesAt(3).judge(COMMITTED));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, judge(COMMITTED));
     assertEquals(
         "the checkpoint may be seconds old",
         Verdict.SET_ASIDE_AS_LOST,
-        rulesAt(3).judge(ABOVE_HIGH_WATERMARK));
+        judge(ABOVE_HIGH_WATERMARK));
   }
 
   @Test
   public void recordsAboveTheHighWatermarkAreNotDeletedForAnUnverifiedLeader() {
-    recovery = recovery.with(LeaderVerification.NONE.unverified(4));
-    assertEquals(Verdict.KEEP_IN_DOUBT, rulesAt(3).judge(ABOVE_HIGH_WATERMARK));
-    assertEquals(Verdict.SET_ASIDE_AS_UNCOMMITTED, rulesAt(3).judge(new Cut(7, 3, 7, 8)));
-    assertEquals(
-        Verdict.SET_ASIDE_AS_UNCOMMITTED,
-        rulesAt(3, new Unconfirmed()).judge(ABOVE_HIGH_WATERMARK));
-    assertEquals(Verdict.DELETE, rulesAt(3).judge(new Cut(7, 4, 7, 7)));
+    recovery = PartitionRecovery.of(partition, PastLosses.NONE.unverified(4, Set.of()));
+    assertEquals(Verdict.SET_ASIDE_AS_UNCOMMITTED, judge(ABOVE_HIGH_WATERMARK));
+    assertEquals(Verdict.DELETE, judge(new Cut(7, 4, 7, 7)));
   }
 
   @Test
-  public void aReplicaThatIsAddedAgainNeitherDeletesRecordsNorStopsThePartition() {
+  public void aReplicaThatIsAddedAgainDeletesNoRecords() {
     PartitionImage adding =
         new PartitionImage(
             partition.replicas(),
@@ -86,9 +85,8 @@ public class ReplicaEvidenceTest extends JUnitSuite {
             0,
             new PartitionImage.Reassignment(List.of(3), List.of()));
     recovery = PartitionRecovery.of(adding, PastLosses.NONE);
-    assertEquals(Verdict.SET_ASIDE, rulesAt(3).judge(ABOVE_HIGH_WATERMARK));
-    assertEquals(Verdict.KEEP_IN_DOUBT, rulesAt(3).judge(COMMITTED));
-    assertEquals(Verdict.SET_ASIDE_AS_LOST, rulesAt(3).judge(new Cut(7, 3, 9, 8)));
+    assertEquals(Verdict.SET_ASIDE, judge(ABOVE_HIGH_WATERMARK));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, judge(new Cut(7, 3, 9, 8)));
   }
 
   @Test
@@ -99,11 +97,15 @@ public class ReplicaEvidenceTest extends JUnitSuite {
   }
 
   @Test
-  public void aClaimIsAsCertainAsItsVerdict() {
-    LogFacts log = new LogFacts(LeaderEpochs.EMPTY.with(2, 0).with(3, 7), 9, -1, 9, 0, -1);
-    assertEquals(
-        new Claim(true, 2, 7), new Truncation(Action.CLAIM, 9, Verdict.KEEP, 7).claim(log));
-    assertFalse(new Truncation(Action.CLAIM, 9, Verdict.KEEP_IN_DOUBT, 7).claim(log).isCertain());
+  public void aFollowerClaimsRecordsOnlyOnceAndBeforeTheLeaderCommitsOthers() {
+    PastLosses losses = PastLosses.NONE.powerLoss(4);
+    recovery = PartitionRecovery.of(partition, losses.unverified(4, Set.of(1, 2)));
+    assertEquals(Verdict.KEEP, judge(COMMITTED));
+    assertEquals(Verdict.KEEP_IN_DOUBT, judge(ABOVE_HIGH_WATERMARK));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, judge(new Cut(7, 3, 9, 8)));
+
+    recovery = PartitionRecovery.of(partition, losses.unverified(4, Set.of(1, 3)));
+    assertEquals(Verdict.SET_ASIDE_AS_LOST, judge(COMMITTED));
   }
 
   @Test
@@ -207,11 +209,11 @@ public class ReplicaEvidenceTest extends JUnitSuite {
     return new ReplicaEvidence(broker, state, recovery);
   }
 
-  private TruncationRules rulesAt(int broker) {
-    return rulesAt(broker, new Intact());
-  }
-
-  private TruncationRules rulesAt(int broker, ReplicaState state) {
-    return new TruncationRules(broker, state, recovery);
+  private Verdict judge(Cut cut) {
+    return new TruncationRules(3, new Intact(), recovery)
+        .decide(
+            new Own(0, 20, cut.lastEpoch, cut.highWatermark, -1, false),
+            new Leaders(0, cut.leadersHighWatermark, Fit.DIVERGES, cut.offset))
+        .verdict();
   }
 }

@@ -14,7 +14,6 @@ import milena.metadata.election.Election;
 import milena.metadata.recovery.LogEnd;
 import milena.metadata.recovery.RecoveryState.AfterPowerLoss;
 import milena.metadata.recovery.RecoveryState.ComparingRunning;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.metadata.recovery.ReplicaEvidence;
 import milena.metadata.recovery.ReplicaReport.Scan;
 import milena.metadata.recovery.ReplicaTransition;
@@ -246,6 +245,9 @@ record ModelCluster(
           default -> Directory.SAME_BOOT;
         };
     ModelCluster next = with(controller.register(step.broker(), directory));
+    if (step.kind() == Kind.RESTORE_UNNOTICED) {
+      next = next.with(ledger.beyondBudget());
+    }
     if (directory == Directory.SAME_BOOT || directory == Directory.FSYNCED) {
       ModelInvariants.staysCandidate(this, next, step.broker());
     }
@@ -277,9 +279,7 @@ record ModelCluster(
           next.with(ledger.notWaitingFor(BROKERS.stream().filter(controller::isFenced).toList()));
     }
     if (replica.secret() == Secret.UNREPORTED_LOSS) {
-      // A dispute doesn't accept a loss: its winner must report that again.
-      boolean isDisputed = controller.recovery.state() instanceof Disputed;
-      return isDisputed ? next : next.with(broker, replica.with(Secret.NONE));
+      return next.with(broker, replica.with(Secret.NONE));
     }
     ModelInvariants.staysCandidate(this, next, broker);
     return next;
@@ -306,7 +306,7 @@ record ModelCluster(
     switch (truncation.action()) {
       case APPEND, FETCH_AGAIN -> {}
       case CLAIM -> {
-        return with(controller.report(broker, truncation.claim(follower.facts()), 0));
+        return with(controller.report(broker, truncation.claim(), 0));
       }
       case LEAVE_ELR -> {
         return with(
@@ -366,6 +366,8 @@ record ModelCluster(
     int from = (int) Math.min(own.end(), Math.max(first, truncation.from()));
     ModelInvariants.mayRemove(this, own.entries(first, from), Verdict.DELETE);
     ModelInvariants.mayRemove(this, own.entries(from, own.end()), truncation.verdict());
+    ModelInvariants.mustReport(
+        follower, leaders, own.entries(first, own.end()), truncation.verdict());
     ModelReplica shorter =
         restarts
             ? follower.with(leaders.truncatedTo(end).startingAt(end), end)

@@ -270,7 +270,6 @@ final class ModelController {
         partition.elr().stream().sorted().toList(),
         List.of(partition.leader(), partition.lastKnownLeader(), partition.leaderEpoch()),
         recovery.state(),
-        recovery.verification(),
         recovery.losses(),
         BROKERS.stream().map(this::isFenced).toList());
   }
@@ -282,7 +281,7 @@ final class ModelController {
   @Override
   public String toString() {
     PartitionImage partition = partition();
-    return "replicas %s, leader %d in epoch %d, ISR %s, ELR %s, last leader %d, %s, %s, %s"
+    return "replicas %s, leader %d in epoch %d, ISR %s, ELR %s, last leader %d, %s, %s"
         .formatted(
             partition.replicas(),
             partition.leader(),
@@ -291,7 +290,6 @@ final class ModelController {
             partition.elr(),
             partition.lastKnownLeader(),
             recovery.state(),
-            recovery.verification(),
             recovery.losses());
   }
 }

@@ -5,7 +5,6 @@ import java.util.Set;
 import milena.metadata.PartitionImage;
 import milena.metadata.recovery.PastLosses;
 import milena.metadata.recovery.RecoveryState;
-import milena.metadata.recovery.RecoveryState.Disputed;
 import milena.metadata.recovery.Truncation.Verdict;
 import milena.metadata.recovery.model.ModelLog.Entry;
 import milena.metadata.recovery.model.ModelReplica.Secret;
@@ -19,10 +18,6 @@ final class ModelInvariants {
 
   /** A leader lacks an acknowledged record only if nobody could know of a better log. */
   static void mayLeadWithout(ModelCluster cluster, int broker, Entry entry) {
-    if (cluster.replicas().stream()
-        .anyMatch(each -> each.secret() == Secret.HIDDEN_LOSS && !each.log().has(entry))) {
-      return;
-    }
     ModelLog leaders = cluster.replica(broker).log();
     PastLosses losses = cluster.controller().recovery.losses();
     boolean isAnnounced =
@@ -54,6 +49,21 @@ final class ModelInvariants {
           "AckedIsDurable: the acknowledged %s is deleted",
           entry);
     }
+  }
+
+  /** A follower that knows a record to be committed reports it if its leader has lost it. */
+  static void mustReport(
+      ModelReplica follower, ModelLog leaders, List<Entry> gone, Verdict verdict) {
+    require(
+        verdict == Verdict.SET_ASIDE_AS_LOST
+            || gone.stream()
+                .noneMatch(
+                    each ->
+                        each.offset() < follower.highWatermark()
+                            && each.offset() >= leaders.start()),
+        "LossIsReported: %s of %s",
+        verdict,
+        gone);
   }
 
   /** A damaged follower drops its log only if the leader has all of it that is owed. */
@@ -136,7 +146,7 @@ final class ModelInvariants {
       require(running.isEmpty(), "ServesAgain: the unclean election doesn't end in %s", state);
     } else {
       require(
-          needsOperator(cluster) || !running.containsAll(awaited(cluster)),
+          !running.containsAll(awaited(cluster)),
           "ServesAgain: the partition stays offline in %s",
           state);
     }
@@ -157,17 +167,6 @@ final class ModelInvariants {
     return cluster.controller().recovery.state() instanceof RecoveryState.AfterPowerLoss state
         ? List.of(state.baselineBroker())
         : partition.replicas();
-  }
-
-  /** Both sides of a dispute have records that the other lacks. */
-  private static boolean needsOperator(ModelCluster cluster) {
-    if (!(cluster.controller().recovery.state() instanceof Disputed disputed)) {
-      return false;
-    }
-    ModelLog claimed = cluster.replica(disputed.claimant()).log();
-    return disputed.witnesses().stream()
-        .map(id -> cluster.replica(id).log())
-        .allMatch(log -> log.commonEnd(claimed) < Math.min(log.end(), claimed.end()));
   }
 
   private static void require(boolean condition, String violation, Object... details) {

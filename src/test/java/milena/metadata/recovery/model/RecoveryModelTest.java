@@ -33,7 +33,6 @@ public class RecoveryModelTest extends JUnitSuite {
             "AwaitingCandidate",
             "Comparing",
             "AfterPowerLoss",
-            "Disputed",
             "Intact",
             "Incomplete",
             "Unconfirmed"),
