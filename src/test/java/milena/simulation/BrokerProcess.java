@@ -105,6 +105,7 @@ final class BrokerProcess implements ImageSource {
             new PartitionRegistry(),
             broker::nowMs,
             any -> this::runBlocking,
+            any -> this::runBlocking,
             new UpkeepSettings(CONFIG.upkeep()),
             failed -> world.happenings.in(0, broker.alive(broker::onDirectoryFailed)),
             replication,

@@ -24,7 +24,7 @@ public final class DirectoryPools {
     return copy(system, BLOCKING, directory);
   }
 
-  /** The pool that reads old records. */
+  /** The pool that reads old records, and searches for due ones. */
   public static DispatcherSelector forReads(ActorSystem<?> system, Uuid directory) {
     return copy(system, READ_AHEAD, directory);
   }

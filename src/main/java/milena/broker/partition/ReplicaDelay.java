@@ -81,7 +81,9 @@ final class ReplicaDelay {
       long from = msUntilSeenAreDue() > 0 ? offset : Math.max(offset, seenEnd);
       Search search =
           new Search(log, handle.stored, from, highWatermark, due.delayMs(), host.nowMs());
-      host.blocking(handle.directory()).execute(() -> handle.replica().tell(run(search)));
+      host.readThreads()
+          .apply(handle.directory())
+          .execute(() -> handle.replica().tell(run(search)));
     }
     return due;
   }
@@ -90,7 +92,7 @@ final class ReplicaDelay {
     return due.delayMs() - TimeUnit.NANOSECONDS.toMillis(handle.replica().nanoTime() - seenNanos);
   }
 
-  /** Runs on a blocking thread. */
+  /** Runs on a read thread, so that it waits for no fsync or compaction. */
   private DueSearched run(Search search) {
     try {
       return new DueSearched(this, Optional.of(search.run()));

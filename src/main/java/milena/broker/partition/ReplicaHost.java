@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  * @param registry the replicas on this node
  * @param clock wall-clock milliseconds
  * @param threads runs a directory's blocking work: flushes, deletions, compactions
+ * @param readThreads runs a directory's reads that consumers wait for
  * @param directoryFailed called once for each directory that goes offline, on any thread
  * @param upkeep the current log maintenance settings
  * @param compactions limits concurrent compactions
@@ -53,6 +54,7 @@ public record ReplicaHost(
     PartitionRegistry registry,
     LongSupplier clock,
     Function<ReplicaDirectory, Executor> threads,
+    Function<ReplicaDirectory, Executor> readThreads,
     UpkeepSettings upkeep,
     Consumer<ReplicaDirectory> directoryFailed,
     CompactionSlots compactions,
@@ -78,6 +80,7 @@ public record ReplicaHost(
       PartitionRegistry registry,
       LongSupplier clock,
       Function<ReplicaDirectory, Executor> threads,
+      Function<ReplicaDirectory, Executor> readThreads,
       UpkeepSettings upkeep,
       Consumer<ReplicaDirectory> directoryFailed,
       ReplicationServices replication,
@@ -88,6 +91,7 @@ public record ReplicaHost(
         registry,
         clock,
         threads,
+        readThreads,
         upkeep,
         directoryFailed,
         new CompactionSlots(() -> compactionsAtOnce(upkeep.current())),

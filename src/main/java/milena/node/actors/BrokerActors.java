@@ -109,6 +109,8 @@ public final class BrokerActors {
             registry,
             System::currentTimeMillis,
             directory -> system.dispatchers().lookup(DirectoryPools.of(system, directory.id())),
+            directory ->
+                system.dispatchers().lookup(DirectoryPools.forReads(system, directory.id())),
             upkeep,
             this::onDirectoryFailed,
             replication,

@@ -12,11 +12,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAccumulator;
 import milena.broker.partition.PartitionReplica.AppendResult;
 import milena.broker.partition.PartitionReplica.Command;
 import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
+import milena.common.config.DeliveryDelay;
 import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.it.fixture.Await;
@@ -39,6 +41,21 @@ public class ReplicaCleanupTest extends ReplicaFixture {
     assertEquals(Errors.OFFSET_OUT_OF_RANGE.code(), probe.receiveMessage().errorCode());
     leader.tell(new DeleteRecords(-1, Long.MAX_VALUE, probe.getRef()::tell));
     assertEquals(new RecordsDeleted(Errors.NONE.code(), 3), probe.receiveMessage());
+  }
+
+  @Test
+  public void recordsBecomeDueWhileTheBlockingThreadsAreBusy() {
+    ActorRef<Command> leader = node.leader(0, TestSettings.topic(Map.of(DeliveryDelay.SETTING, 1)));
+    CompletableFuture<Void> disk = new CompletableFuture<>();
+    node.blocking.execute(disk::join);
+    node.blocking.execute(disk::join);
+    try {
+      node.append(leader, 1, node.batch("a")).await();
+      node.nowMs.addAndGet(1000);
+      Await.until("the record is due", () -> node.view(0).due().offset() == 1);
+    } finally {
+      disk.complete(null);
+    }
   }
 
   @Test

@@ -39,6 +39,7 @@ public final class TestHosts {
         registry,
         clock,
         any -> blocking,
+        any -> Runnable::run,
         defaults,
         directoryFailed,
         new ReplicationServices(LAG_MAX_MS),
