@@ -147,6 +147,13 @@ record LogSnapshot(
   @Override
   public LogSlice read(long fromOffset, long upToOffset, int maxBytes, boolean atLeastOneBatch)
       throws IOException {
+    return read(fromOffset, upToOffset, maxBytes, atLeastOneBatch, true);
+  }
+
+  @Override
+  public LogSlice read(
+      long fromOffset, long upToOffset, int maxBytes, boolean atLeastOneBatch, boolean mayRebuild)
+      throws IOException {
     if (fromOffset < logStartOffset || fromOffset > logEndOffset) {
       throw new OffsetOutOfLogException(
           "Offset "
@@ -165,7 +172,7 @@ record LogSnapshot(
       if (segments[i].baseOffset() >= end) {
         break;
       }
-      LogSlice slice = readSegment(i, fromOffset, end, maxBytes, atLeastOneBatch);
+      LogSlice slice = readSegment(i, fromOffset, end, maxBytes, atLeastOneBatch, mayRebuild);
       if (slice != null) {
         return slice;
       }
@@ -184,19 +191,20 @@ record LogSnapshot(
   }
 
   /** Returns null if the segment has no batch that ends at or past the offset. */
-  private LogSlice readSegment(int i, long from, long end, int maxBytes, boolean atLeastOne)
+  private LogSlice readSegment(
+      int i, long from, long end, int maxBytes, boolean atLeastOne, boolean mayRebuild)
       throws IOException {
     Segment segment = segments[i];
     int limit = sizeOf(i);
     SegmentFile file = segment.file().retain();
     boolean handedOver = false;
     try {
-      int position = segment.indexes().floorPosition(from, limit);
+      int position = segment.indexes().floorPosition(from, limit, mayRebuild);
       BatchHeaders headers = BatchHeaders.forLookup(file.channel(), position, limit);
       boolean hasBatch = headers.next();
       if (!hasBatch && position > 0) {
         // The index entry may be what is damaged, although it is in order.
-        position = segment.indexes().floorPosition(from, position - 1);
+        position = segment.indexes().floorPosition(from, position - 1, mayRebuild);
         headers = BatchHeaders.forLookup(file.channel(), position, limit);
         hasBatch = headers.next();
       }
@@ -219,7 +227,7 @@ record LogSnapshot(
       long firstMs = first.maxTimestamp();
       boolean encrypted = first.hasData() ? first.isEncrypted() : segment.isEncrypted();
       BatchHeaders after =
-          firstSize > maxBytes ? headers : endWithin(i, headers, start, end, maxBytes);
+          firstSize > maxBytes ? headers : endWithin(i, headers, start, end, maxBytes, mayRebuild);
       int stop = after == null ? limit : after.position();
       long next = stop == limit ? endOffsetOf(i) : after.header().baseOffset();
       if (stop == start && atLeastOne) {
@@ -253,7 +261,8 @@ record LogSnapshot(
    * Stops after the last batch that ends at or before the offset and fits the bytes; null if that
    * is the segment's last.
    */
-  private BatchHeaders endWithin(int i, BatchHeaders atStart, int start, long end, int maxBytes)
+  private BatchHeaders endWithin(
+      int i, BatchHeaders atStart, int start, long end, int maxBytes, boolean mayRebuild)
       throws IOException {
     Segment segment = segments[i];
     int limit = sizeOf(i);
@@ -261,7 +270,7 @@ record LogSnapshot(
     if (maxPosition == limit && end >= endOffsetOf(i)) {
       return null;
     }
-    int near = segment.indexes().floorPosition(end - 1, maxPosition);
+    int near = segment.indexes().floorPosition(end - 1, maxPosition, mayRebuild);
     BatchHeaders headers = atStart;
     if (near > start) {
       headers = BatchHeaders.forLookup(segment.file().channel(), near, limit);

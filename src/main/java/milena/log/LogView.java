@@ -74,6 +74,18 @@ public interface LogView {
       throws IOException;
 
   /**
+   * The same for threads that must not rebuild an index, which may read a whole segment.
+   *
+   * @throws milena.log.segment.DamagedIndexException unless {@code mayRebuild}; the next read that
+   *     may rebuild the index does so
+   */
+  default LogSlice read(
+      long fromOffset, long upToOffset, int maxBytes, boolean atLeastOneBatch, boolean mayRebuild)
+      throws IOException {
+    return read(fromOffset, upToOffset, maxBytes, atLeastOneBatch);
+  }
+
+  /**
    * Returns all batches between the two offsets as a plaintext copy, without a system call. Returns
    * null unless they are among the newest, small ones, and fit {@code maxBytes}.
    */

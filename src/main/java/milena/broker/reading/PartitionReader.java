@@ -11,6 +11,7 @@ import milena.broker.reading.ReadResult.Failed;
 import milena.broker.reading.ReadResult.Loading;
 import milena.log.LogSlice;
 import milena.log.LogView.TimestampAndOffset;
+import milena.log.segment.DamagedIndexException;
 import milena.log.segment.DamagedLogException;
 import milena.log.segment.LogClosedException;
 import milena.log.segment.MissingKeyException;
@@ -122,13 +123,20 @@ public record PartitionReader(
    */
   public ReadResult read(long offset, int maxBytes, boolean minOneBatch, Prefetcher prefetcher) {
     if (offset >= end || !ReadAhead.isCold(view, offset)) {
-      return read(offset, end, maxBytes, minOneBatch);
+      ReadResult recent = read(offset, end, maxBytes, minOneBatch, false);
+      if (recent != Loading.FROM_DISK) { // else the prefetcher rebuilds a damaged index
+        return recent;
+      }
     }
     ReadAhead.Range loaded = prefetcher.request(view, offset, end);
     return loaded == null
         ? Loading.FROM_DISK
         : read(
-            offset, Math.min(end, loaded.end()), Math.min(maxBytes, loaded.bytes()), minOneBatch);
+            offset,
+            Math.min(end, loaded.end()),
+            Math.min(maxBytes, loaded.bytes()),
+            minOneBatch,
+            true);
   }
 
   /** Copies all records from the offset on out of memory. Returns null if they aren't cached. */
@@ -143,7 +151,7 @@ public record PartitionReader(
 
   /** Reads at least one batch if there is any. It may wait for the disk, but not for a download. */
   public ReadResult readBlocking(long offset, int maxBytes) {
-    return read(offset, end, maxBytes, true);
+    return read(offset, end, maxBytes, true, true);
   }
 
   /**
@@ -173,27 +181,31 @@ public record PartitionReader(
                     : new Failed(Errors.NOT_LEADER_OR_FOLLOWER, new IOException(failure)));
   }
 
-  private ReadResult read(long offset, long upTo, int maxBytes, boolean minOneBatch) {
+  private ReadResult read(
+      long offset, long upTo, int maxBytes, boolean minOneBatch, boolean mayRebuild) {
     try {
       return recordsOf(
           offset,
           isolation == FetchIsolation.FOLLOWER
-              ? log().read(offset, upTo, maxBytes, minOneBatch)
-              : readPastFillers(offset, upTo, maxBytes, minOneBatch));
+              ? log().read(offset, upTo, maxBytes, minOneBatch, mayRebuild)
+              : readPastFillers(offset, upTo, maxBytes, minOneBatch, mayRebuild));
+    } catch (DamagedIndexException e) {
+      return Loading.FROM_DISK;
     } catch (IOException e) {
       return loadingOrFailed(offset, e);
     }
   }
 
   /** Returns only {@link Fillers} if no records follow them soon. */
-  private LogSlice readPastFillers(long offset, long upTo, int maxBytes, boolean minOneBatch)
+  private LogSlice readPastFillers(
+      long offset, long upTo, int maxBytes, boolean minOneBatch, boolean mayRebuild)
       throws IOException {
-    LogSlice slice = log().read(offset, upTo, maxBytes, minOneBatch);
+    LogSlice slice = log().read(offset, upTo, maxBytes, minOneBatch, mayRebuild);
     for (int i = 0;
         i < FILLER_READS_MAX && slice.nextOffset() < upTo && Fillers.areAllOf(slice);
         i++) {
       slice.close();
-      slice = log().read(slice.nextOffset(), upTo, maxBytes, minOneBatch);
+      slice = log().read(slice.nextOffset(), upTo, maxBytes, minOneBatch, mayRebuild);
     }
     return slice;
   }

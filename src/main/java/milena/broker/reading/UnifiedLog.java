@@ -33,11 +33,19 @@ public record UnifiedLog(PartitionHandle replica, PartitionView view) {
 
   /** As {@link LogView#read}. A slice has records of one tier. */
   LogSlice read(long from, long upTo, int maxBytes, boolean atLeastOneBatch) throws IOException {
+    return read(from, upTo, maxBytes, atLeastOneBatch, true);
+  }
+
+  /**
+   * @param mayRebuild whether this thread may rebuild a local segment's damaged index
+   */
+  LogSlice read(long from, long upTo, int maxBytes, boolean atLeastOneBatch, boolean mayRebuild)
+      throws IOException {
     if (isStored(view, from)) {
       return readStored(from, Math.min(upTo, view.log().logEndOffset()), maxBytes, atLeastOneBatch);
     }
     try {
-      return view.log().read(from, upTo, maxBytes, atLeastOneBatch);
+      return view.log().read(from, upTo, maxBytes, atLeastOneBatch, mayRebuild);
     } catch (OffsetOutOfLogException e) {
       throw unlessMoved(e, from);
     }

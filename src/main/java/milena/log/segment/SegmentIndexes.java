@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
  * Holds a segment's offset and time indexes, and its largest timestamp. Only the log's writer
  * extends them; any thread may search.
  *
- * <p>A search that meets damage in a sealed segment's index rebuilds both from the batches. In an
- * active segment, it uses an earlier entry, and the next append rolls the segment.
+ * <p>A search that meets damage in a sealed segment's index rebuilds both from the batches, or
+ * leaves that to the next search if it must not block. In an active segment, it uses an earlier
+ * entry, and the next append rolls the segment.
  */
 public final class SegmentIndexes {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentIndexes.class);
@@ -138,13 +139,23 @@ public final class SegmentIndexes {
 
   /** Start position of a scan for the first batch that ends at or past {@code offset}. */
   public int floorPosition(long offset, int maxPosition) throws IOException {
+    return floorPosition(offset, maxPosition, true);
+  }
+
+  /**
+   * @throws DamagedIndexException in place of a rebuild, unless {@code mayRebuild}
+   */
+  public int floorPosition(long offset, int maxPosition, boolean mayRebuild) throws IOException {
+    int rebuildsBefore = rebuilds;
+    if (mayRebuild && isDamaged && indexer == null) {
+      rebuildDamaged(offsets, rebuildsBefore); // this search may not meet what another has met
+    }
     // Both fields ascend together, so one search serves both bounds.
-    ByteBuffer found =
-        last(
-            offsets,
-            entry ->
-                baseOffset + OffsetIndex.relativeOffset(entry) <= offset
-                    && OffsetIndex.position(entry) <= maxPosition);
+    Predicate<ByteBuffer> isBefore =
+        entry ->
+            baseOffset + OffsetIndex.relativeOffset(entry) <= offset
+                && OffsetIndex.position(entry) <= maxPosition;
+    ByteBuffer found = search(offsets, entries -> entries.last(isBefore), mayRebuild);
     return found == null ? 0 : OffsetIndex.position(found);
   }
 
@@ -183,6 +194,10 @@ public final class SegmentIndexes {
   }
 
   private <T> T search(IndexFile index, Search<T> search) throws IOException {
+    return search(index, search, true);
+  }
+
+  private <T> T search(IndexFile index, Search<T> search, boolean mayRebuild) throws IOException {
     boolean isSealed = indexer == null;
     int rebuildsBefore = rebuilds;
     T found = null;
@@ -198,6 +213,10 @@ public final class SegmentIndexes {
       isDamaged = true;
       return found;
     }
+    if (!mayRebuild) {
+      isDamaged = true;
+      throw new DamagedIndexException(index.path());
+    }
     rebuildDamaged(index, rebuildsBefore);
     try (IndexFile.Reader entries = index.read()) {
       return search.in(entries);
@@ -207,6 +226,7 @@ public final class SegmentIndexes {
   /** Of several readers that meet the same damage, only the first rebuilds. */
   private synchronized void rebuildDamaged(IndexFile index, int rebuildsBefore) throws IOException {
     if (rebuilds == rebuildsBefore) {
+      isDamaged = false; // if the rebuild fails, searches that miss the damage still succeed
       rebuild();
       LOG.warn("{} was missing or damaged; rebuilt the segment's indexes", index.path());
     }
@@ -275,6 +295,7 @@ public final class SegmentIndexes {
         times.replaceBy(rebuilt.times);
       }
       largest = null;
+      isDamaged = false;
       rebuilds++;
     }
   }

@@ -10,6 +10,9 @@ import static org.junit.Assert.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import milena.broker.partition.DueOffset;
@@ -20,8 +23,11 @@ import milena.broker.reading.ReadResult.Loading;
 import milena.common.TopicIdPartition;
 import milena.log.KeyedLog;
 import milena.log.LogSlice;
+import milena.log.TestBatches;
+import milena.log.disk.LogFiles;
 import milena.log.segment.DamagedLogException;
 import milena.record.AbortedTransaction;
+import milena.record.AppendOrigin;
 import milena.record.Keys;
 import milena.record.RecordBatch;
 import milena.tiering.core.SegmentChain;
@@ -86,6 +92,35 @@ public class PartitionReaderTest extends JUnitSuite {
     assertEquals(Loading.FROM_DISK, reader(LOG_END).read(0, BYTES, true, loading));
     assertEquals(0, partition.reads.get());
     assertEquals(List.of(2L), offsets(reader(LOG_END).read(2, BYTES, true, loading)));
+  }
+
+  @Test
+  public void aDamagedIndexIsRebuiltByThePrefetcher() throws IOException {
+    try (KeyedLog log = new KeyedLog(folder.getRoot().toPath(), ID.topicId())) {
+      log.useKey("");
+      log.set("index.interval.bytes", 1);
+      for (String value : List.of("a", "b")) {
+        long nowMs = System.currentTimeMillis(); // so that the records count as recent
+        log.log.append(TestBatches.plain(nowMs, value), 0, AppendOrigin.CLIENT, nowMs);
+        log.log.writeStaged();
+      }
+      log.log.roll(System.currentTimeMillis());
+      Path index = LogFiles.path(log.log.directory(), 0, LogFiles.OFFSET_INDEX);
+      Files.delete(index);
+      PartitionReader reader = new PartitionReader(partition, viewOf(log), FOLLOWER);
+      List<Runnable> disk = new ArrayList<>();
+      PartitionReader.Prefetcher prefetcher =
+          (view, offset, end) -> {
+            new ReadAhead(disk::add, System::nanoTime)
+                .load(new ReadAhead.Range(view, offset, end, BYTES), loaded -> {});
+            return null;
+          };
+
+      assertEquals(Loading.FROM_DISK, reader.read(0, BYTES, true, prefetcher));
+      assertFalse(Files.exists(index));
+      disk.forEach(Runnable::run);
+      assertEquals(List.of(0L, 1L), offsets(reader.read(0, BYTES, true, prefetcher)));
+    }
   }
 
   @Test
