@@ -3,15 +3,21 @@ package milena.transaction;
 import static milena.transaction.message.TransactionMetadata.NO_PRODUCER_ID;
 import static milena.transaction.message.TransactionRequest.EPOCH_PER_TRANSACTION;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import milena.common.ProducerIdAndEpoch;
+import milena.transaction.message.DeferredMarkers;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AbortTimedOut;
 import milena.transaction.message.TransactionRequest.AddPartitions;
 import milena.transaction.message.TransactionRequest.AfterMarkers;
+import milena.transaction.message.TransactionRequest.DeferredMarkersWritten;
 import milena.transaction.message.TransactionRequest.Describe;
 import milena.transaction.message.TransactionRequest.End;
 import milena.transaction.message.TransactionRequest.Expire;
@@ -28,6 +34,7 @@ import milena.transaction.message.TransactionResponse.Rejected;
 import milena.transaction.message.TransactionResponse.Verified;
 import milena.transaction.message.TransactionState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -102,6 +109,9 @@ public final class TransactionDecisions {
     if (request instanceof MarkersWritten written) {
       return markersWritten(written);
     }
+    if (request instanceof DeferredMarkersWritten written) {
+      return deferredMarkersWritten(written);
+    }
     if (request instanceof AbortTimedOut && state.hasTimedOut(nowMs)) {
       return close(false, EPOCH_PER_TRANSACTION, state.producer(), aborted -> new Done());
     }
@@ -166,7 +176,9 @@ public final class TransactionDecisions {
             Set.of(),
             -1,
             updatedMs,
-            (short) 0),
+            (short) 0,
+            Set.of(),
+            state == null ? List.of() : state.deferred()),
         new Identity(producer));
   }
 
@@ -179,12 +191,22 @@ public final class TransactionDecisions {
     if (fenced != Errors.NONE) {
       return reject(fenced);
     }
+    for (DeferredMarkers earlier : state.deferred()) {
+      if (request.topicIds().contains(earlier.topicId())
+          && !Collections.disjoint(earlier.partitions(), request.partitions())) {
+        return reject(Errors.CONCURRENT_TRANSACTIONS);
+      }
+    }
     boolean open = state.state() == TransactionState.ONGOING;
-    if (open && state.partitions().containsAll(request.partitions())) {
+    if (open
+        && state.partitions().containsAll(request.partitions())
+        && state.topicIds().containsAll(request.topicIds())) {
       return respond(new Done());
     }
     Set<TopicPartition> partitions = new LinkedHashSet<>(state.partitions());
     partitions.addAll(request.partitions());
+    Set<Uuid> topicIds = new HashSet<>(state.topicIds());
+    topicIds.addAll(request.topicIds());
     return store(
         new TransactionMetadata(
             state.producer(),
@@ -195,7 +217,9 @@ public final class TransactionDecisions {
             partitions,
             open ? state.startMs() : nowMs,
             updatedMs,
-            request.transactionVersion()),
+            request.transactionVersion(),
+            topicIds,
+            state.deferred()),
         new Done());
   }
 
@@ -294,7 +318,9 @@ public final class TransactionDecisions {
             state.partitions(),
             state.state() == TransactionState.ONGOING ? state.startMs() : nowMs,
             updatedMs,
-            transactionVersion);
+            transactionVersion,
+            state.topicIds(),
+            state.deferred());
     TransactionMetadata closed = prepared.partitions().isEmpty() ? complete(prepared) : prepared;
     return store(closed, response.apply(closed));
   }
@@ -305,9 +331,40 @@ public final class TransactionDecisions {
     }
     Set<TopicPartition> remaining = new LinkedHashSet<>(state.partitions());
     remaining.removeAll(request.partitions());
+    List<DeferredMarkers> deferred = new ArrayList<>(state.deferred());
+    request.deleted().forEach((id, name) -> defer(id, name, request.partitions(), deferred));
+    TransactionMetadata next = state.with(remaining, deferred);
     return remaining.isEmpty()
-        ? store(complete(state), new Done())
-        : new TransactionDecision(state.withPartitions(remaining), false, new Done());
+        ? store(complete(next), new Done())
+        : new TransactionDecision(next, deferred.size() > state.deferred().size(), new Done());
+  }
+
+  private void defer(
+      Uuid topicId, String name, Set<TopicPartition> marked, List<DeferredMarkers> deferred) {
+    Set<TopicPartition> partitions = new LinkedHashSet<>(state.partitions());
+    partitions.removeIf(
+        each ->
+            !each.topic().equals(name) || !marked.contains(each) || state.defers(topicId, each));
+    if (!partitions.isEmpty()) {
+      boolean commit = state.state() == TransactionState.PREPARE_COMMIT;
+      deferred.add(
+          new DeferredMarkers(
+              topicId, partitions, state.producer(), commit, state.transactionVersion()));
+    }
+  }
+
+  /** Keeps the state's time, which names a prepared transaction. */
+  private TransactionDecision deferredMarkersWritten(DeferredMarkersWritten request) {
+    List<DeferredMarkers> rest =
+        state.deferred().stream()
+            .map(
+                each ->
+                    each.topicId().equals(request.topicId())
+                        ? each.without(request.partitions())
+                        : each)
+            .filter(each -> !each.partitions().isEmpty())
+            .toList();
+    return store(state.with(state.partitions(), rest), new Done());
   }
 
   private TransactionMetadata complete(TransactionMetadata prepared) {
@@ -322,7 +379,9 @@ public final class TransactionDecisions {
         Set.of(),
         prepared.startMs(),
         updatedMs,
-        prepared.transactionVersion());
+        prepared.transactionVersion(),
+        Set.of(),
+        prepared.deferred());
   }
 
   private Errors fenced(ProducerIdAndEpoch producer) {

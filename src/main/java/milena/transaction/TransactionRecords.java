@@ -18,9 +18,11 @@ import java.util.Set;
 import milena.common.Codec;
 import milena.common.FieldCursor;
 import milena.common.ProducerIdAndEpoch;
+import milena.transaction.message.DeferredMarkers;
 import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Encodes the states of transactional ids as records of {@code __transaction_state}, in Apache
@@ -31,12 +33,17 @@ public final class TransactionRecords {
   private static final short KEY_VERSION = 0;
   private static final short VALUE_VERSION = 1;
 
-  /** Milena's own tag, which Kafka's tools pass over. */
+  // Milena's own tags, which Kafka's tools pass over.
   private static final int LAST_EPOCH_TAG = 100;
+  private static final int TOPIC_IDS_TAG = 101;
+  private static final int DEFERRED_TAG = 102;
 
   private static final Codec<TransactionState> STATE =
       INT8.as(TransactionState::ofId, TransactionState::id);
   private static final Codec<Map<String, List<Integer>>> TOPICS = Codec.map(STRING, INT32.list());
+  private static final Codec<List<Uuid>> TOPIC_IDS = Codec.UUID.list();
+  private static final Codec<List<DeferredMarkers>> DEFERRED =
+      Codec.struct(TransactionRecords::deferredLayout).list();
   private static final Codec<String> KEY = Codec.struct(TransactionRecords::keyLayout);
   private static final Codec<TransactionMetadata> VALUE =
       Codec.struct(TransactionRecords::valueLayout);
@@ -100,6 +107,10 @@ public final class TransactionRecords {
     short level = fields.tag(2, INT16, TransactionMetadata::transactionVersion, (short) 0);
     short lastEpoch =
         fields.tag(LAST_EPOCH_TAG, INT16, each -> each.lastProducer().producerEpoch(), (short) -1);
+    List<Uuid> topicIds =
+        fields.tag(TOPIC_IDS_TAG, TOPIC_IDS, each -> List.copyOf(each.topicIds()), List.of());
+    List<DeferredMarkers> deferred =
+        fields.tag(DEFERRED_TAG, DEFERRED, TransactionMetadata::deferred, List.of());
     return new TransactionMetadata(
         new ProducerIdAndEpoch(producerId, epoch),
         lastEpoch < 0 ? ProducerIdAndEpoch.NONE : new ProducerIdAndEpoch(lastId, lastEpoch),
@@ -109,16 +120,33 @@ public final class TransactionRecords {
         partitionsOf(topics),
         startMs,
         updatedMs,
-        level);
+        level,
+        Set.copyOf(topicIds),
+        deferred);
+  }
+
+  private static DeferredMarkers deferredLayout(FieldCursor<DeferredMarkers> fields) {
+    return new DeferredMarkers(
+        fields.next(Codec.UUID, DeferredMarkers::topicId),
+        partitionsOf(fields.next(TOPICS, each -> byTopic(each.partitions()))),
+        new ProducerIdAndEpoch(
+            fields.next(INT64, each -> each.producer().producerId()),
+            fields.next(INT16, each -> each.producer().producerEpoch())),
+        fields.next(INT8, each -> (byte) (each.commit() ? 1 : 0)) != 0,
+        fields.next(INT16, DeferredMarkers::transactionVersion));
   }
 
   /** Null for an id without a transaction, as Kafka stores it. */
   private static Map<String, List<Integer>> topicsOf(TransactionMetadata metadata) {
+    return metadata.state() == TransactionState.EMPTY ? null : byTopic(metadata.partitions());
+  }
+
+  private static Map<String, List<Integer>> byTopic(Set<TopicPartition> partitions) {
     Map<String, List<Integer>> topics = new LinkedHashMap<>();
-    for (TopicPartition each : metadata.partitions()) {
+    for (TopicPartition each : partitions) {
       topics.computeIfAbsent(each.topic(), topic -> new ArrayList<>()).add(each.partition());
     }
-    return metadata.state() == TransactionState.EMPTY ? null : topics;
+    return topics;
   }
 
   private static Set<TopicPartition> partitionsOf(Map<String, List<Integer>> topics) {

@@ -63,6 +63,15 @@ public abstract class Coordinators<Q, R, V> {
         : facade.ask(id, request);
   }
 
+  /** The committed state of one id; null if this node doesn't have it, or not yet. */
+  public V view(String id) {
+    int count = partitionCount;
+    CoordinatorPartitionHandle<Q, R, V> facade =
+        count == 0 ? null : partitions.get(partitionFor(id, count));
+    CoordinatorHandle<Q, R, V> handle = facade == null ? null : facade.handles.get(id);
+    return handle == null ? null : handle.view;
+  }
+
   /** All that exist on this node. */
   public List<V> list() {
     List<V> views = new ArrayList<>();

@@ -104,7 +104,10 @@ final class StoredTransaction
     if (!isStored && state == before) {
       return Decision.respond(replies);
     }
-    if (isStored && isDoubtful(state) && (state.state() == ONGOING || awaitsMarkers(state))) {
+    if (isStored
+        && isDoubtful(state)
+        && state.updatedMs() != before.updatedMs()
+        && (state.state() == ONGOING || awaitsMarkers(state))) {
       doubtful = doubtful.withStoredTransaction();
     }
     List<StoredRecord> records = isStored ? List.of(recordOf(state)) : List.of();

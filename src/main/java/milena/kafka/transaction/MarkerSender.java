@@ -17,17 +17,22 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import milena.broker.coordinator.Coordinators;
 import milena.client.BrokerClient;
+import milena.kafka.transaction.EndedTransaction.Key;
 import milena.metadata.ClusterImage;
+import milena.metadata.DeletedTopic;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicImage;
-import milena.transaction.message.TransactionRequest.MarkersWritten;
+import milena.transaction.message.DeferredMarkers;
+import milena.transaction.message.TransactionMetadata;
 import milena.transaction.message.TransactionResponse.Done;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.slf4j.Logger;
@@ -38,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * written markers to the coordinator. The actor retries indefinitely: it waits for partitions
  * without a leader, and stops only when another node coordinates the transaction. Markers may be
  * repeated, also by the next coordinator.
+ *
+ * <p>The markers for a deleted topic become {@link DeferredMarkers}, which wait until the topic is
+ * undeleted or its grace period ends.
  *
  * <p>Each broker gets one request at a time; the next one carries all markers that have gathered
  * meanwhile.
@@ -85,7 +93,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
   private final ImageSource images;
   private final TransactionClient coordinators;
   private final BrokerClient brokers;
-  private final Map<String, EndedTransaction> transactions = new HashMap<>();
+  private final Map<Key, EndedTransaction> transactions = new HashMap<>();
 
   /** The markers that wait for each broker, in requests of limited size. */
   private final Map<Integer, Deque<MarkerBatch>> queues = new HashMap<>();
@@ -126,7 +134,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
         .coordinators()
         .follow(
             view -> {
-              if (view.metadata().state().isPrepared()) {
+              if (view.metadata().state().isPrepared() || !view.metadata().deferred().isEmpty()) {
                 self.tell(new Ended(view));
               }
             });
@@ -144,51 +152,71 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
 
   private Behavior<Command> onEnded(Ended ended) {
     TransactionView view = ended.view();
-    EndedTransaction transaction = transactions.get(view.id());
+    for (DeferredMarkers each : view.metadata().deferred()) {
+      track(new Key(view.id(), each.without(each.partitions())), view, each.partitions());
+    }
+    if (view.metadata().state().isPrepared()) {
+      track(new Key(view.id(), null), view, view.metadata().partitions());
+    }
+    return this;
+  }
+
+  private void track(Key key, TransactionView view, Set<TopicPartition> partitions) {
+    EndedTransaction transaction = transactions.get(key);
     if (transaction != null && transaction.coordinatorEpoch() > view.coordinatorEpoch()) {
-      return this; // from the coordinator before, which was still at work
+      return; // from the coordinator before, which was still at work
     }
     if (transaction == null || !transaction.isSameAs(view)) {
-      transaction = new EndedTransaction(view, System.nanoTime());
-      transactions.put(view.id(), transaction);
+      transaction = new EndedTransaction(key, view, System.nanoTime());
+      transactions.put(key, transaction);
     }
     // A coordinator that has read its partition again lists all partitions once more.
-    mark(transaction, transaction.add(view.metadata().partitions()));
-    return this;
+    mark(transaction, transaction.add(partitions));
   }
 
   private void mark(EndedTransaction transaction, Collection<TopicPartition> partitions) {
     ClusterImage image = images.current();
-    if (isOver(transaction, image)) {
+    if (partitions.isEmpty() || isOver(transaction, image)) {
       return;
     }
-    List<TopicPartition> deleted = new ArrayList<>();
-    List<TopicPartition> leaderless = new ArrayList<>();
+    Uuid deferredFor = transaction.isDeferred() ? transaction.key().deferred().topicId() : null;
+    if (deferredFor != null && DeletedTopic.keepsFiles(image, deferredFor)) {
+      later(() -> mark(transaction, partitions));
+      return;
+    }
+    transaction.noteDeletedTopics(image);
+    TransactionMetadata latest =
+        Objects.requireNonNullElse(
+                coordinators.coordinators().view(transaction.id()), transaction.view())
+            .metadata();
+    List<TopicPartition> needless = new ArrayList<>();
+    List<TopicPartition> waiting = new ArrayList<>();
     Set<Integer> leaders = new HashSet<>();
     for (TopicPartition each : partitions) {
-      TopicImage topic = image.topic(each.topic());
+      TopicImage topic = deferredFor == null ? image.topic(each.topic()) : image.topic(deferredFor);
       PartitionImage partition = topic == null ? null : topic.partition(each.partition());
-      if (partition == null) {
-        deleted.add(each);
-      } else if (!partition.hasLeader()) {
-        leaderless.add(each);
+      boolean lacksEarlierMarker = partition != null && latest.defers(topic.id(), each);
+      if (partition == null || deferredFor != null && !lacksEarlierMarker) {
+        needless.add(each);
+      } else if (!partition.hasLeader() || deferredFor == null && lacksEarlierMarker) {
+        waiting.add(each);
       } else {
         leaders.add(partition.leader());
         enqueue(partition.leader(), transaction, each);
       }
     }
     leaders.forEach(this::sendNext);
-    tellCoordinator(transaction, deleted);
-    markLater(transaction, leaderless);
+    tellCoordinator(transaction, needless);
+    markLater(transaction, waiting);
   }
 
   /** Whether the transaction is complete, or another node coordinates it now. */
   private boolean isOver(EndedTransaction transaction, ClusterImage image) {
     TopicImage states = image.topic(Topic.TRANSACTION_STATE_TOPIC_NAME);
     if (Coordinators.brokerFor(transaction.id(), states) != nodeId) {
-      transactions.remove(transaction.id(), transaction);
+      transactions.remove(transaction.key(), transaction);
     }
-    return transactions.get(transaction.id()) != transaction;
+    return transactions.get(transaction.key()) != transaction;
   }
 
   private void markLater(EndedTransaction transaction, Collection<TopicPartition> partitions) {
@@ -240,8 +268,10 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
     if (partitions.isEmpty() || isOver(transaction, images.current())) {
       return;
     }
+    // Markers name their topic, so a new topic of that name may have taken them.
+    transaction.noteDeletedTopics(images.current());
     coordinators
-        .ask(transaction.id(), new MarkersWritten(transaction.preparedMs(), Set.copyOf(partitions)))
+        .ask(transaction.id(), transaction.toReport(Set.copyOf(partitions)))
         .whenComplete(
             (response, failure) ->
                 self.tell(new Noted(transaction, partitions, response instanceof Done)));
@@ -252,7 +282,7 @@ public final class MarkerSender extends AbstractBehavior<MarkerSender.Command> {
     if (!noted.accepted()) {
       later(() -> tellCoordinator(transaction, noted.partitions()));
     } else if (transaction.marked(noted.partitions())) {
-      transactions.remove(transaction.id(), transaction);
+      transactions.remove(transaction.key(), transaction);
     }
     return this;
   }

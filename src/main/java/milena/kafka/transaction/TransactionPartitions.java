@@ -3,6 +3,7 @@ package milena.kafka.transaction;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import milena.metadata.ClusterImage;
 import milena.metadata.ImageSource;
+import milena.metadata.TopicImage;
 import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AddPartitions;
 import milena.transaction.message.TransactionRequest.AfterMarkers;
@@ -17,6 +19,7 @@ import milena.transaction.message.TransactionRequest.VerifyPartitions;
 import milena.transaction.message.TransactionResponse;
 import milena.transaction.message.TransactionResponse.Verified;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -27,12 +30,25 @@ public record TransactionPartitions(ImageSource images, TransactionClient transa
 
   /** Adds all partitions or none. Waits while the last transaction is being completed. */
   public CompletionStage<Map<TopicPartition, Errors>> add(String id, AddPartitions request) {
-    return ask(id, request.partitions(), new AfterMarkers(request));
+    return ask(id, request.partitions(), new AfterMarkers(withTopicIds(request)));
   }
 
   /** Like {@link #add}, but never waits, since other producers wait for the same response. */
   public CompletionStage<Map<TopicPartition, Errors>> addNow(String id, AddPartitions request) {
-    return ask(id, request.partitions(), request);
+    return ask(id, request.partitions(), withTopicIds(request));
+  }
+
+  private AddPartitions withTopicIds(AddPartitions request) {
+    ClusterImage image = images.current();
+    Set<Uuid> ids = new HashSet<>();
+    for (TopicPartition each : request.partitions()) {
+      TopicImage topic = image.topic(each.topic());
+      if (topic != null) {
+        ids.add(topic.id());
+      }
+    }
+    return new AddPartitions(
+        request.producer(), request.partitions(), request.transactionVersion(), ids);
   }
 
   /** Completes with TRANSACTION_ABORTABLE for each partition that isn't in the transaction. */

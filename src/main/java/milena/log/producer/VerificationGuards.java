@@ -55,12 +55,13 @@ final class VerificationGuards {
    */
   synchronized void applied(RecordBatch batch) {
     Entry known = entries.get(batch.producerId());
-    // A marker has the epoch that the producer's next transaction takes.
+    // A marker has the epoch that the producer's next transaction takes, or an earlier one if it
+    // was deferred.
     boolean isForNext =
         known != null
             && known.ownEpoch()
             && batch.isControl()
-            && batch.producerEpoch() == known.epoch();
+            && batch.producerEpoch() <= known.epoch();
     if (!isForNext) {
       entries.remove(batch.producerId());
     }

@@ -2,9 +2,12 @@ package milena.transaction.message;
 
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import milena.common.ProducerIdAndEpoch;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Holds the state of a transactional id, as {@code __transaction_state} stores it.
@@ -18,10 +21,12 @@ import org.apache.kafka.common.TopicPartition;
  * @param partitions in the transaction; in the Prepare states those still without a marker
  * @param startMs when the transaction began, in milliseconds since 1970; -1 when there was none
  *     since the last InitProducerId
- * @param updatedMs when this state was decided, in milliseconds since 1970; each stored state of an
- *     id has a later time than the one before
+ * @param updatedMs when this state was decided, in milliseconds since 1970; each change of the
+ *     transaction has a later time than the one before
  * @param transactionVersion the level of the feature {@code transaction.version} that the client
  *     follows, 0-2; markers carry it
+ * @param topicIds of the partitions, as far as they are known; a name may pass to another topic
+ * @param deferred the markers of earlier transactions that deleted topics lack
  */
 public record TransactionMetadata(
     ProducerIdAndEpoch producer,
@@ -32,7 +37,9 @@ public record TransactionMetadata(
     Set<TopicPartition> partitions,
     long startMs,
     long updatedMs,
-    short transactionVersion) {
+    short transactionVersion,
+    Set<Uuid> topicIds,
+    List<DeferredMarkers> deferred) {
 
   public static final long NO_PRODUCER_ID = ProducerIdAndEpoch.NONE.producerId();
 
@@ -41,6 +48,33 @@ public record TransactionMetadata(
         partitions.isEmpty() // as in all ids at rest, which must be small
             ? Collections.emptySet()
             : Collections.unmodifiableSet(new LinkedHashSet<>(partitions));
+    topicIds = topicIds.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(topicIds));
+    deferred = List.copyOf(deferred);
+  }
+
+  /** A state with only the fields that Kafka has. */
+  public TransactionMetadata(
+      ProducerIdAndEpoch producer,
+      ProducerIdAndEpoch lastProducer,
+      long nextProducerId,
+      int timeoutMs,
+      TransactionState state,
+      Set<TopicPartition> partitions,
+      long startMs,
+      long updatedMs,
+      short transactionVersion) {
+    this(
+        producer,
+        lastProducer,
+        nextProducerId,
+        timeoutMs,
+        state,
+        partitions,
+        startMs,
+        updatedMs,
+        transactionVersion,
+        Set.of(),
+        List.of());
   }
 
   /** The identity with which the client continues after the current transaction. */
@@ -50,17 +84,30 @@ public record TransactionMetadata(
         : new ProducerIdAndEpoch(nextProducerId, (short) 0);
   }
 
-  public TransactionMetadata withPartitions(Set<TopicPartition> others) {
+  public TransactionMetadata with(
+      Set<TopicPartition> otherPartitions, List<DeferredMarkers> otherDeferred) {
     return new TransactionMetadata(
         producer,
         lastProducer,
         nextProducerId,
         timeoutMs,
         state,
-        others,
+        otherPartitions,
         startMs,
         updatedMs,
-        transactionVersion);
+        transactionVersion,
+        topicIds,
+        otherDeferred);
+  }
+
+  /** Whether this partition of that topic lacks the marker of an earlier transaction. */
+  public boolean defers(Uuid topicId, TopicPartition partition) {
+    for (DeferredMarkers each : deferred) {
+      if (each.topicId().equals(topicId) && each.partitions().contains(partition)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether a transaction has been open for longer than its timeout. */
@@ -70,10 +117,11 @@ public record TransactionMetadata(
         && nowMs - startMs > timeoutMs;
   }
 
-  /** Whether no transaction is open and none was for this time. */
+  /** Whether no transaction is open or lacks markers, and nothing has changed for this time. */
   public boolean hasBeenIdleFor(long expirationMs, long nowMs) {
     return state != TransactionState.ONGOING
         && !state.isPrepared()
+        && deferred.isEmpty()
         && nowMs - updatedMs >= expirationMs;
   }
 }

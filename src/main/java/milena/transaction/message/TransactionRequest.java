@@ -1,8 +1,10 @@
 package milena.transaction.message;
 
+import java.util.Map;
 import java.util.Set;
 import milena.common.ProducerIdAndEpoch;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Defines the requests about one transactional id. The handlers have already checked authorization,
@@ -31,10 +33,21 @@ public sealed interface TransactionRequest {
   /**
    * AddPartitionsToTxn and AddOffsetsToTxn: adds partitions, and opens the transaction with the
    * first ones. The response is {@link TransactionResponse.Done}.
+   *
+   * @param topicIds of the partitions
    */
   record AddPartitions(
-      ProducerIdAndEpoch producer, Set<TopicPartition> partitions, short transactionVersion)
-      implements TransactionRequest {}
+      ProducerIdAndEpoch producer,
+      Set<TopicPartition> partitions,
+      short transactionVersion,
+      Set<Uuid> topicIds)
+      implements TransactionRequest {
+    /** As a client sends it, with names only. */
+    public AddPartitions(
+        ProducerIdAndEpoch producer, Set<TopicPartition> partitions, short transactionVersion) {
+      this(producer, partitions, transactionVersion, Set.of());
+    }
+  }
 
   /**
    * AddPartitionsToTxn with VerifyOnly: asks which partitions are in the transaction. The response
@@ -73,8 +86,18 @@ public sealed interface TransactionRequest {
    *
    * @param preparedMs {@link TransactionMetadata#updatedMs()} of the prepared state whose markers
    *     were sent; results for another state are ignored
+   * @param deleted the names of the transaction's topics that are in their grace period; their
+   *     partitions get {@link DeferredMarkers}
    */
-  record MarkersWritten(long preparedMs, Set<TopicPartition> partitions)
+  record MarkersWritten(long preparedMs, Set<TopicPartition> partitions, Map<Uuid, String> deleted)
+      implements TransactionRequest {
+    public MarkersWritten(long preparedMs, Set<TopicPartition> partitions) {
+      this(preparedMs, partitions, Map.of());
+    }
+  }
+
+  /** Like {@link MarkersWritten}, for {@link DeferredMarkers}. */
+  record DeferredMarkersWritten(Uuid topicId, Set<TopicPartition> partitions)
       implements TransactionRequest {}
 
   /** DescribeTransactions. The response is {@link TransactionResponse.Described}. */

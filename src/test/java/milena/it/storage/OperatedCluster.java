@@ -60,9 +60,10 @@ final class OperatedCluster implements AutoCloseable {
   /** Reads from the log start offset until this value. */
   List<String> readUpTo(String topic, String last) {
     List<String> values = new ArrayList<>();
+    var settings = new HashMap<String, Object>(nodes.clientProperties());
+    settings.put("isolation.level", "read_committed");
     try (var consumer =
-        new KafkaConsumer<>(
-            nodes.clientProperties(), new StringDeserializer(), new StringDeserializer())) {
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(new TopicPartition(topic, 0)));
       consumer.seekToBeginning(consumer.assignment());
       Await.until(

@@ -23,6 +23,7 @@ import milena.testing.FileTrees;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
@@ -119,18 +120,38 @@ public class UndeleteIT extends JUnitSuite {
   }
 
   @Test
-  public void aTransactionThatEndedMeanwhileIsReported() throws Exception {
+  public void transactionsThatEndedMeanwhileKeepTheirOutcomes() throws Exception {
     start(MilenaCluster.builder().nodes(1), 1);
+    Uuid id = cluster.admin.describeTopics(List.of("t")).allTopicNames().get().get("t").topicId();
+    try (var aborts = cluster.producer(Map.of("transactional.id", "x"));
+        var commits = cluster.producer(Map.of("transactional.id", "y"))) {
+      aborts.initTransactions();
+      commits.initTransactions();
+      begin(aborts, "aborted");
+      begin(commits, "committed");
+      delete(1);
+      aborts.abortTransaction();
+      cluster.create("t", List.of(1), Map.of());
+      commits.commitTransaction();
+      begin(aborts, "the producer does not wait for the deleted topic");
+      aborts.commitTransaction();
+    }
+    cluster.run("topics delete t").succeeded();
+    cluster.nodes.killNode(1);
+    cluster.nodes.startNode(1);
+
+    cluster.run("topics undelete t --id " + id).succeeded();
     try (var producer = cluster.producer(Map.of("transactional.id", "x"))) {
       producer.initTransactions();
-      producer.beginTransaction();
-      producer.send(new ProducerRecord<>("t", "aborted")).get();
-      delete(1);
-      producer.abortTransaction();
+      begin(producer, "next");
+      producer.commitTransaction();
     }
-    String abort = "transactions abort t --partition 0 --start-offset 2";
-    assertFails("topics undelete t", abort);
-    cluster.run(abort).succeeded();
+    assertContinues("a", "b", "committed", "next");
+  }
+
+  private static void begin(Producer<String, String> producer, String value) throws Exception {
+    producer.beginTransaction();
+    producer.send(new ProducerRecord<>("t", value)).get();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package milena.kafka.transaction;
 
 import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertTrue;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -18,11 +19,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import milena.common.ProducerIdAndEpoch;
 import milena.common.TopicIdPartition;
+import milena.it.fixture.Await;
 import milena.kafka.api.ImageBox;
+import milena.metadata.DeletedTopic;
 import milena.metadata.PartitionImage;
 import milena.metadata.TopicEvent;
+import milena.transaction.message.TransactionRequest;
 import milena.transaction.message.TransactionRequest.AddPartitions;
 import milena.transaction.message.TransactionRequest.End;
+import milena.transaction.message.TransactionRequest.Expire;
 import milena.transaction.message.TransactionState;
 import milena.transaction.message.TransactionView;
 import org.apache.kafka.common.TopicPartition;
@@ -267,6 +272,46 @@ public class MarkerSenderTest extends JUnitSuite {
     } finally {
       other.shutdownTestKit();
     }
+  }
+
+  @Test
+  public void anUndeletedTopicGetsItsMarkerBeforeTheProducersNextTransaction() {
+    abortWhileDeleted();
+    Set<TopicPartition> first = Set.of(new TopicPartition("t", 0));
+    var next = new AddPartitions(coordinators.init("x"), first, (short) 2, Set.of(topic));
+    create(topic, "t", 2);
+    images.apply(DeletedTopic.find(images.current(), topic).orElseThrow().removed());
+
+    Sent deferred = sent.receiveMessage();
+    assertFalse(deferred.request().markers().get(0).transactionResult());
+    assertEquals(Errors.CONCURRENT_TRANSACTIONS, errorOf(next));
+    deferred.respond(Errors.NONE);
+    Await.until("the partition is added", () -> errorOf(next) == Errors.NONE);
+  }
+
+  @Test
+  public void anIdKeepsItsDeferredMarkersUntilTheGracePeriodEnds() {
+    abortWhileDeleted();
+    errorOf(new Expire(0));
+    assertEquals(1, coordinators.get("x").deferred().size());
+
+    images.apply(DeletedTopic.find(images.current(), topic).orElseThrow().removed());
+    Await.until("the markers are dropped", () -> coordinators.get("x").deferred().isEmpty());
+    sent.expectNoMessage(Duration.ZERO);
+  }
+
+  private void abortWhileDeleted() {
+    ProducerIdAndEpoch producer = coordinators.init("x");
+    errorOf(
+        new AddPartitions(producer, Set.of(new TopicPartition("t", 0)), (short) 2, Set.of(topic)));
+    images.apply(DeletedTopic.of(images.current(), images.current().topic(topic), 0).stored());
+    images.apply(new TopicEvent.TopicDeleted(topic));
+    errorOf(new End(producer, false, (short) 2));
+    await(TransactionState.COMPLETE_ABORT);
+  }
+
+  private Errors errorOf(TransactionRequest request) {
+    return coordinators.ask("x", request).toCompletableFuture().join().error();
   }
 
   /** Ends a transaction with these partitions of the topic. */

@@ -72,6 +72,11 @@ public final class StoredTransactions extends TransactionCoordinators {
   }
 
   @Override
+  public synchronized TransactionView view(String id) {
+    return ids.containsKey(id) ? new TransactionView(id, EPOCH, ids.get(id)) : null;
+  }
+
+  @Override
   public boolean isLoading() {
     return rejection == Errors.COORDINATOR_LOAD_IN_PROGRESS;
   }

@@ -15,11 +15,9 @@ import milena.cli.client.Confirmation;
 import milena.cli.client.Destructive;
 import milena.cli.client.DirectBrokerClient;
 import milena.cli.client.Topics;
-import milena.health.HangingTransactions;
 import milena.kafka.api.admin.cluster.DeletedTopicStatus;
 import milena.metadata.DeletedTopic;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.utils.Time;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Restores a deleted topic with a CreateTopics request, and checks what has come back. */
+/** Restores a deleted topic with a CreateTopics request, and waits for its leaders. */
 @Command(
     name = "undelete",
     description = {
@@ -74,7 +72,7 @@ final class UndeleteCommand extends ClientCommand {
           "Consumer groups continue at their committed offsets. Share groups, groups that have"
               + " read a new topic of this name, and consumers that were started with assign() since the deletion need 'milena groups reset-offsets'.");
       try {
-        checkTransactions(awaitLeaders(client.timeoutMs()));
+        awaitLeaders(client.timeoutMs());
       } catch (AuthorizationException e) {
         printError("This user is not authorized to check its partitions.");
       }
@@ -112,27 +110,14 @@ final class UndeleteCommand extends ClientCommand {
     }
   }
 
-  private Set<TopicPartition> awaitLeaders(int timeoutMs) {
+  private void awaitLeaders(int timeoutMs) {
     for (Timer timer = Time.SYSTEM.timer(timeoutMs); timer.notExpired(); timer.sleep(POLL_MS)) {
       var partitions = Topics.partitions(Topics.existing(admin(), List.of(name)));
       if (!partitions.isEmpty() && partitions.values().stream().allMatch(Topics::hasLeader)) {
-        return partitions.keySet();
+        return;
       }
     }
     throw new CommandFailure(
         "Not all of its partitions have a leader yet. See 'milena cluster health'.");
-  }
-
-  /** A transaction that ended while the topic was deleted has written no marker to it. */
-  private void checkTransactions(Set<TopicPartition> partitions) {
-    List<HangingTransactions.Open> hanging =
-        HangingTransactions.find(link(), List.of(name), partitions::contains).all();
-    for (HangingTransactions.Open each : hanging) {
-      printError(
-          ("A transaction ended while the topic was deleted, so it blocks read_committed consumers, and would share"
-                  + " the outcome of its producer's next one. To abort it: milena transactions abort %s --partition %d --start-offset %d")
-              .formatted(name, each.partition().partition(), each.startOffset()));
-    }
-    exitWithProblemIf(!hanging.isEmpty());
   }
 }
