@@ -35,12 +35,10 @@ record FoundLog(
    *
    * @param tierStart the log start offset in the {@link TierMark}
    * @param listedStart the broker has deleted no records from this offset on ({@link SegmentList})
-   * @param confirmedStart the highest log start offset that a checkpoint of this log can have
    */
   record Markers(
       OptionalLong tierStart,
       OptionalLong listedStart,
-      OptionalLong confirmedStart,
       Optional<LeaderEpochs> epochs,
       Optional<IncompleteMark> incomplete) {}
 
@@ -73,7 +71,7 @@ record FoundLog(
     long savedStart =
         Math.max(
             hasTierMark ? tierStart : 0,
-            isOfLongerLog ? 0 : Math.min(checkpoint, markers.confirmedStart().orElse(checkpoint)));
+            isOfLongerLog && !checkpoints.isOwnStart() ? 0 : checkpoint);
     long end = Math.max(segments.expectedEnd(), isOfLongerLog ? checkpoint : savedStart);
     boolean restarts = segments.baseOffsets().isEmpty() || savedStart > segments.expectedEnd();
     long firstBase = restarts ? end : segments.baseOffsets().first();

@@ -115,7 +115,6 @@ final class LogRecovery {
         new FoundLog.Markers(
             mark.exists() ? OptionalLong.of(mark.logStart()) : OptionalLong.empty(),
             listed.start(),
-            listed.confirmedStart(),
             Optional.ofNullable(
                 files.has(LogFiles.LEADER_EPOCHS)
                     ? LeaderEpochs.read(directory.resolve(LogFiles.LEADER_EPOCHS))
@@ -135,7 +134,7 @@ final class LogRecovery {
     } else {
       resume(firstInDoubt);
     }
-    list = SegmentList.open(directory, listed, verdict.logStart(), segments, replica.isPresent());
+    list = SegmentList.open(directory, listed, verdict.logStart(), segments);
     if (markers.epochs().isEmpty() && found.bytes() > 0) {
       epochs.write(directory.resolve(LogFiles.LEADER_EPOCHS));
       epochsOnDisk = epochs;
@@ -200,7 +199,7 @@ final class LogRecovery {
   private void recordVerdict(FoundLog.Markers markers) throws IOException {
     if (verdict.isStartRefuted()) {
       LOG.warn(
-          "{}: ignoring the saved start offset {}, which the log's own files don't confirm; it starts at {}",
+          "{}: ignoring the saved start offset {}, which lies past the log's records; it starts at {}",
           directory,
           Math.max(options.logStartOffset(), mark.logStart()),
           verdict.logStart());

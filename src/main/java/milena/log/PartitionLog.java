@@ -1,7 +1,6 @@
 package milena.log;
 
 import java.io.Closeable;
-import java.io.Flushable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -47,14 +46,28 @@ public final class PartitionLog implements Closeable {
    * @param cleanedUpTo records below this offset were compacted; 0 if unknown
    * @param cleanShutdown whether {@link #close} closed the log, so that it needs no recovery
    * @param producerIdExpirationMs how long idle producers are remembered
+   * @param isOwnStart whether the log start offset is known to be of this topic id, so that it also
+   *     holds for an older copy of the log that ends below it
    */
   public record OpenOptions(
       long recoveryPoint,
       long logStartOffset,
       long cleanedUpTo,
       boolean cleanShutdown,
-      int producerIdExpirationMs) {
+      int producerIdExpirationMs,
+      boolean isOwnStart) {
     public static final OpenOptions NEW = new OpenOptions(0, 0, 0, true, 86_400_000);
+
+    /** For checkpoints that name no topic id. */
+    public OpenOptions(
+        long recoveryPoint,
+        long logStartOffset,
+        long cleanedUpTo,
+        boolean cleanShutdown,
+        int producerIdExpirationMs) {
+      this(
+          recoveryPoint, logStartOffset, cleanedUpTo, cleanShutdown, producerIdExpirationMs, false);
+    }
   }
 
   private final Path directory;
@@ -490,7 +503,6 @@ public final class PartitionLog implements Closeable {
    */
   public LogFlush startFlush() throws IOException {
     status.ensureOpen();
-    segments.list().wantStart(status.startOffset(), segments.published());
     return recoveryPoint.startFlush(tail.writtenEnd());
   }
 
@@ -605,15 +617,6 @@ public final class PartitionLog implements Closeable {
     }
     status.raiseStart(offset);
     return true;
-  }
-
-  /**
-   * Returns the blocking work that must precede a checkpoint of the log start offset. Any thread
-   * may run it.
-   */
-  public Flushable confirmStart() {
-    segments.list().wantStart(status.startOffset(), segments.published());
-    return segments.list()::save;
   }
 
   /** Writes and flushes everything to disk, stores the producer states, and closes the log. */

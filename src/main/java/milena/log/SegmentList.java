@@ -3,7 +3,6 @@ package milena.log;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,21 +23,17 @@ import milena.log.segment.Segment;
  * from which the broker has given up no records; each other entry is a segment's base offset and
  * size.
  *
- * <p>A replica's list also confirms its log start offset, which is checkpointed outside the
- * partition's directory. That entry looks like a segment at offset -1.
+ * <p>Releases 0.5 to 0.7 also wrote an entry that looks like a segment at offset -1. It has no
+ * effect.
  *
  * <p>The log's writer shortens the list before it deletes or replaces a segment. A flush extends it
  * on another thread, so that no append waits for it. That needs no fsync: a list that is missing,
  * torn or too short raises no alarm.
  */
 final class SegmentList {
-  private static final String CONFIRMED_START = "-1";
-
   /** The contents of the file. */
-  record Content(
-      OptionalLong start, OptionalLong confirmedStart, NavigableMap<Long, Integer> sizes) {
-    static final Content NONE =
-        new Content(OptionalLong.empty(), OptionalLong.empty(), new TreeMap<>());
+  record Content(OptionalLong start, NavigableMap<Long, Integer> sizes) {
+    static final Content NONE = new Content(OptionalLong.empty(), new TreeMap<>());
 
     /**
      * The offsets whose segments are gone or shorter. The log's end is not checked here, since a
@@ -66,10 +61,7 @@ final class SegmentList {
 
   private final Path file;
   private long start;
-  private volatile boolean exists;
-
-  /** Empty unless the log is a replica's. */
-  private volatile OptionalLong confirmedStart = OptionalLong.empty();
+  private boolean exists;
 
   /** The log's segments, with the active one, if the file may lack some; else null. */
   private final AtomicReference<Segment[]> unlisted = new AtomicReference<>();
@@ -80,15 +72,12 @@ final class SegmentList {
   }
 
   /** The list of a log that was just recovered. The file is replaced if it says something else. */
-  static SegmentList open(
-      Path directory, Content found, long logStart, List<Segment> segments, boolean isReplica)
+  static SegmentList open(Path directory, Content found, long logStart, List<Segment> segments)
       throws IOException {
     SegmentList list = new SegmentList(directory, Math.min(logStart, segments.get(0).baseOffset()));
     list.exists = found != Content.NONE;
-    list.confirmedStart = isReplica ? OptionalLong.of(logStart) : OptionalLong.empty();
     if (list.isNeeded(segments)
-        && !found.equals(
-            new Content(OptionalLong.of(list.start), list.confirmedStart, sealedSizes(segments)))) {
+        && !found.equals(new Content(OptionalLong.of(list.start), sealedSizes(segments)))) {
       list.keep(segments);
     }
     return list;
@@ -100,16 +89,11 @@ final class SegmentList {
     try {
       List<String[]> entries = CheckpointLines.entries(text.lines().toList());
       NavigableMap<Long, Integer> sizes = new TreeMap<>();
-      OptionalLong confirmedStart = OptionalLong.empty();
       for (String[] entry : entries.subList(1, entries.size())) {
-        if (entry[0].equals(CONFIRMED_START)) {
-          confirmedStart = OptionalLong.of(Long.parseLong(entry[2]));
-        } else {
-          sizes.put(Long.parseLong(entry[0]), Integer.parseInt(entry[1]));
-        }
+        sizes.put(Long.parseLong(entry[0]), Integer.parseInt(entry[1]));
       }
       return text.endsWith("\n")
-          ? new Content(OptionalLong.of(Long.parseLong(entries.get(0)[0])), confirmedStart, sizes)
+          ? new Content(OptionalLong.of(Long.parseLong(entries.get(0)[0])), sizes)
           : Content.NONE;
     } catch (IllegalArgumentException | IndexOutOfBoundsException torn) {
       return Content.NONE;
@@ -119,29 +103,6 @@ final class SegmentList {
   /** Schedules these segments, except the last, for the next {@link #extend}. */
   void want(Segment[] segments) {
     unlisted.set(segments);
-  }
-
-  /**
-   * Schedules a replica's log start offset for the next {@link #extend}, unless the file has it.
-   */
-  void wantStart(long logStart, Segment[] segments) {
-    if (confirmedStart.isPresent() && (!exists || confirmedStart.getAsLong() != logStart)) {
-      confirmedStart = OptionalLong.of(logStart);
-      want(segments);
-    }
-  }
-
-  /**
-   * Makes sure that no power loss leaves an older confirmed start. A torn file refutes nothing. Any
-   * thread.
-   */
-  void save() throws IOException {
-    extend();
-    try {
-      DurableFiles.forceDirectory(file.getParent());
-    } catch (NoSuchFileException gone) {
-      // The log was deleted or moved meanwhile.
-    }
   }
 
   /** Makes sure that no power loss tears the file. */
@@ -174,15 +135,14 @@ final class SegmentList {
     write(segments);
   }
 
-  /** A new log gets its list with the first flush, so that creating a partition stays cheap. */
+  /** A new log needs no list, so that creating a partition stays cheap. */
   private boolean isNeeded(List<Segment> segments) {
     return exists || segments.size() > 1 || segments.get(0).baseOffset() > 0;
   }
 
   private void write(List<Segment> segments) throws IOException {
-    if (isNeeded(segments) || confirmedStart.isPresent()) {
+    if (isNeeded(segments)) {
       List<String> entries = new ArrayList<>(List.of(Long.toString(start)));
-      confirmedStart.ifPresent(offset -> entries.add(CONFIRMED_START + " 0 " + offset));
       for (Map.Entry<Long, Integer> each : sealedSizes(segments).entrySet()) {
         entries.add(each.getKey() + " " + each.getValue());
       }

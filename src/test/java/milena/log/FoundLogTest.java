@@ -59,17 +59,16 @@ public class FoundLogTest extends JUnitSuite {
   }
 
   @Test
-  public void aCheckpointCountsOnlyAsFarAsTheLogConfirmsIt() throws IOException {
+  public void theConfirmedStartOfRelease07NeitherCountsNorStays() throws IOException {
     write(0);
+    Path list = directory.resolve(LogFiles.SEGMENT_LIST);
+    String current = Files.readString(list);
+    Files.writeString(list, current.replace("0\n3\n0\n", "0\n4\n0\n-1 0 0\n"));
+    assertTrue(Files.readString(list).contains("-1 0 0"));
     try (PartitionLog log = open(LogConfig.DEFAULT, 20)) {
-      assertEquals("a list of release 0.4 refutes nothing", 20, log.logStartOffset());
-      log.raiseLogStart(30);
-      log.confirmStart().flush();
-      log.closeWithoutFlush();
-    }
-    try (PartitionLog log = open(LogConfig.DEFAULT, 220)) {
-      assertEquals(30, log.logStartOffset());
-      assertEquals("no record is missing", Optional.empty(), log.verdict().incomplete());
+      assertEquals(20, log.logStartOffset());
+      assertEquals(Optional.empty(), log.verdict().incomplete());
+      assertEquals(current, Files.readString(list));
     }
   }
 

@@ -39,7 +39,7 @@ public class LogTailTest extends JUnitSuite {
     List<Segment> all = new ArrayList<>(List.of(Segment.create(directory, 0, "")));
     segments =
         new LogSegments(
-            directory, all, SegmentList.open(directory, SegmentList.Content.NONE, 0, all, false));
+            directory, all, SegmentList.open(directory, SegmentList.Content.NONE, 0, all));
     epochs = new LeaderEpochCheckpoint(directory, LeaderEpochs.EMPTY, LeaderEpochs.EMPTY, 0, true);
     snapshots = new ProducerSnapshots(directory, List.of());
     tail =

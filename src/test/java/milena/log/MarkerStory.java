@@ -43,7 +43,6 @@ public final class MarkerStory {
       RunMark restarted = registered.plus(new Uuid(1, 2));
       restarted.write(disk.root());
       log.raiseLogStart(2);
-      log.confirmStart().flush();
       disk.promise(
           "the checkpoint",
           root -> {
@@ -108,7 +107,6 @@ public final class MarkerStory {
   /** The log start offset has reached the disk, but the records before it have not. */
   private static void recoverBehindItsEnd(Disk disk) throws IOException {
     disk.promise("a power loss", root -> {});
-    Files.delete(disk.root().resolve("t-0").resolve(LogFiles.SEGMENT_LIST));
     disk.settle();
     open(disk.root(), 5).closeWithoutFlush();
     disk.promise(

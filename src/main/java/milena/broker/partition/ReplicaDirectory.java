@@ -79,6 +79,9 @@ public final class ReplicaDirectory {
   /** The checkpoints that may differ from their files; comparing them takes long. */
   private final Set<Checkpoint> changed = ConcurrentHashMap.newKeySet();
 
+  /** The topic that each log start offset belongs to. Kafka and release 0.7 store none. */
+  private final Map<TopicPartition, Uuid> startTopics = new ConcurrentHashMap<>();
+
   private final Map<TopicPartition, PartitionDirectory> unopened = new ConcurrentHashMap<>();
   private final Map<TopicPartition, PartitionDirectory> copies = new ConcurrentHashMap<>();
   private final Map<TopicPartition, Uuid> unwrittenIds = new ConcurrentHashMap<>();
@@ -112,10 +115,12 @@ public final class ReplicaDirectory {
   public static ReplicaDirectory load(LogDirectory files, Uuid id) throws IOException {
     OptionalLong replayedBytes = JournalReplay.run(files);
     Map<Checkpoint, Map<TopicPartition, Long>> found = new HashMap<>();
+    Map<TopicPartition, Uuid> startTopics = new HashMap<>();
     for (Checkpoint checkpoint : Checkpoint.values()) {
-      found.put(checkpoint, files.readCheckpoint(checkpoint));
+      found.put(checkpoint, files.readCheckpoint(checkpoint, startTopics));
     }
     ReplicaDirectory loaded = new ReplicaDirectory(files, id, files.takeCleanShutdownMark(), found);
+    loaded.startTopics.putAll(startTopics);
     for (PartitionDirectory partition : files.partitions()) {
       loaded.unopened.put(partition.name(), partition);
     }
@@ -277,13 +282,13 @@ public final class ReplicaDirectory {
     }
     PartitionDirectory found = unopened.remove(name);
     if (found != null && found.topicId().equals(topicId)) {
-      return openOptions(name, cleanStopEpoch.isPresent(), producerIdExpirationMs);
+      return openOptions(name, topicId, cleanStopEpoch.isPresent(), producerIdExpirationMs);
     }
     if (files.topicIdOf(name).equals(topicId)) {
-      return reopening(name, producerIdExpirationMs);
+      return reopening(name, topicId, producerIdExpirationMs);
     }
     makeRoomFor(name);
-    return openOptions(name, true, producerIdExpirationMs);
+    return openOptions(name, topicId, true, producerIdExpirationMs);
   }
 
   private void makeRoomFor(TopicPartition name) throws IOException {
@@ -355,6 +360,7 @@ public final class ReplicaDirectory {
     for (Checkpoint checkpoint : Checkpoint.values()) {
       note(checkpoint, name, 0);
     }
+    startTopics.remove(name);
     unopened.remove(name);
     unwrittenIds.remove(name);
   }
@@ -384,18 +390,37 @@ public final class ReplicaDirectory {
    * The options for opening a partition's log again in this run, after it was closed without a
    * flush.
    */
-  PartitionLog.OpenOptions reopening(TopicPartition name, int producerIdExpirationMs) {
-    return openOptions(name, false, producerIdExpirationMs);
+  PartitionLog.OpenOptions reopening(
+      TopicPartition name, Uuid topicId, int producerIdExpirationMs) {
+    return openOptions(name, topicId, false, producerIdExpirationMs);
   }
 
   private PartitionLog.OpenOptions openOptions(
-      TopicPartition name, boolean clean, int producerIdExpirationMs) {
+      TopicPartition name, Uuid topicId, boolean clean, int producerIdExpirationMs) {
+    Uuid startTopic = startTopics.get(name);
+    boolean isOwnStart = topicId.equals(startTopic);
+    if (startTopic != null && !isOwnStart) {
+      LOG.warn(
+          "Ignoring the checkpointed log start offset of {}, which belongs to the topic id {}.",
+          partitionPath(name),
+          startTopic);
+      note(Checkpoint.LOG_START, name, 0);
+    }
     return new PartitionLog.OpenOptions(
         checkpoint(Checkpoint.RECOVERY_POINT, name),
         checkpoint(Checkpoint.LOG_START, name),
         checkpoint(Checkpoint.CLEANED_UP_TO, name),
         clean,
-        producerIdExpirationMs);
+        producerIdExpirationMs,
+        isOwnStart);
+  }
+
+  /**
+   * Notes that the partition's log start offset is this topic's from now on. The lock keeps a
+   * running {@link #writeCheckpoint} from pairing an earlier offset with the id.
+   */
+  synchronized void claimStart(TopicPartition name, Uuid topicId) {
+    startTopics.put(name, topicId);
   }
 
   long highWatermark(TopicPartition name) {
@@ -486,7 +511,8 @@ public final class ReplicaDirectory {
     Map<TopicPartition, Long> offsets = new HashMap<>(checkpoints.get(checkpoint));
     if (!offsets.equals(written.get(checkpoint))) {
       try {
-        files.writeCheckpoint(checkpoint, offsets);
+        files.writeCheckpoint(
+            checkpoint, offsets, checkpoint == Checkpoint.LOG_START ? startTopics : Map.of());
       } catch (IOException e) {
         changed.add(checkpoint);
         throw e;
@@ -528,6 +554,7 @@ public final class ReplicaDirectory {
     makeRoomFor(name);
     copy.close();
     files.adopt(copy.directory(), name);
+    claimStart(name, copy.topicId());
     note(Checkpoint.LOG_START, name, copy.logStartOffset());
     note(Checkpoint.RECOVERY_POINT, name, copy.logEndOffset());
     writeCheckpoint(Checkpoint.LOG_START);
@@ -536,7 +563,7 @@ public final class ReplicaDirectory {
         name,
         copy.topicId(),
         config,
-        openOptions(name, true, producerIdExpirationMs),
+        openOptions(name, copy.topicId(), true, producerIdExpirationMs),
         nowMs);
   }
 
@@ -567,6 +594,7 @@ public final class ReplicaDirectory {
   /** Reverses {@link #keepDeleted} for a claimed replica; false if its files have vanished. */
   boolean undelete(TopicIdPartition id, TopicPartition name) throws IOException {
     makeRoomFor(name);
+    claimStart(name, id.topicId());
     deleted.checkpoints(id).forEach((checkpoint, offset) -> note(checkpoint, name, offset));
     writeCheckpoint(Checkpoint.LOG_START); // or a crash would bring deleted records back
     return deleted.restore(id, name);

@@ -1,6 +1,5 @@
 package milena.broker.partition;
 
-import java.io.Flushable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -177,7 +176,7 @@ final class ReplicaLog {
 
     PartitionLog.OpenOptions options =
         tried
-            ? directory.reopening(name, host.producerIdExpirationMs())
+            ? directory.reopening(name, topicId, host.producerIdExpirationMs())
             : directory.firstOpening(name, topicId, host.producerIdExpirationMs());
     tried = true;
     Optional<ReplicaFacts> facts = Optional.of(facts(image));
@@ -204,6 +203,7 @@ final class ReplicaLog {
     if (log.logStartOffset() < directory.saved(Checkpoint.LOG_START, name)) {
       directory.lower(Checkpoint.LOG_START, name, log.logStartOffset());
     }
+    directory.claimStart(name, topicId);
   }
 
   private ReplicaFacts facts(PartitionImage image) {
@@ -396,12 +396,7 @@ final class ReplicaLog {
     note(Checkpoint.LOG_START, start);
     PartitionLog saving = log;
     ReplicaDirectory directory = handle.directory();
-    Flushable confirmation = log.confirmStart();
-    DiskWork write =
-        () -> {
-          confirmation.flush();
-          directory.writeCheckpoint(Checkpoint.LOG_START);
-        };
+    DiskWork write = () -> directory.writeCheckpoint(Checkpoint.LOG_START);
     host.blocking(directory)
         .execute(
             () -> {

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -55,6 +56,7 @@ public final class LogDirectory implements Closeable {
   private static final String STRAY = "-stray";
   private static final Pattern TO_ERASE = Pattern.compile(".+-\\d+\\.\\w+" + DELETE);
   private static final Pattern COPY = Pattern.compile("(.+-\\d+)\\.\\w+" + FUTURE);
+  private static final Pattern WITH_TOPIC_ID = Pattern.compile("(.+):([\\w-]{22})");
   private static final int LONGEST_NAME = 255;
 
   /**
@@ -351,6 +353,33 @@ public final class LogDirectory implements Closeable {
 
   /** Reads a checkpoint; empty if it is missing or invalid. */
   public Map<TopicPartition, Long> readCheckpoint(Checkpoint checkpoint) throws IOException {
+    return readCheckpoint(checkpoint, new HashMap<>());
+  }
+
+  /**
+   * @param topicIds gets the topic id of each offset that was written with one
+   */
+  public Map<TopicPartition, Long> readCheckpoint(
+      Checkpoint checkpoint, Map<TopicPartition, Uuid> topicIds) throws IOException {
+    Map<TopicPartition, Long> entries = readEntries(checkpoint);
+    Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOrder.BY_NAME);
+    entries.forEach(
+        (name, offset) -> {
+          Matcher withId = WITH_TOPIC_ID.matcher(name.topic());
+          if (!withId.matches()) {
+            offsets.put(name, offset);
+            return;
+          }
+          // Release 0.7 keeps such an entry when it changes the offset, perhaps for a new topic.
+          TopicPartition plain = new TopicPartition(withId.group(1), name.partition());
+          if (offset.equals(entries.get(plain))) {
+            topicIds.put(plain, Uuid.fromString(withId.group(2)));
+          }
+        });
+    return offsets;
+  }
+
+  private Map<TopicPartition, Long> readEntries(Checkpoint checkpoint) throws IOException {
     Map<TopicPartition, Long> offsets = new TreeMap<>(PartitionOrder.BY_NAME);
     try {
       List<String> lines =
@@ -377,9 +406,27 @@ public final class LogDirectory implements Closeable {
   /** Replaces a checkpoint atomically and durably. One thread at a time may write each. */
   public void writeCheckpoint(Checkpoint checkpoint, Map<TopicPartition, Long> offsets)
       throws IOException {
+    writeCheckpoint(checkpoint, offsets, Map.of());
+  }
+
+  /**
+   * Also stores which topic each offset belongs to. That takes a second entry, of the partition
+   * {@code TOPIC:ID}, which Kafka ignores. In a file of its own, the id would not be replaced or
+   * copied together with the offset.
+   */
+  public void writeCheckpoint(
+      Checkpoint checkpoint, Map<TopicPartition, Long> offsets, Map<TopicPartition, Uuid> topicIds)
+      throws IOException {
     List<String> entries = new ArrayList<>(offsets.size());
     offsets.forEach(
-        (name, offset) -> entries.add(name.topic() + " " + name.partition() + " " + offset));
+        (name, offset) -> {
+          String rest = " " + name.partition() + " " + offset;
+          entries.add(name.topic() + rest);
+          Uuid topicId = topicIds.get(name);
+          if (topicId != null) {
+            entries.add(name.topic() + ":" + topicId + rest);
+          }
+        });
     DurableFiles.replace(path.resolve(checkpoint.fileName), CheckpointLines.format(entries), true);
   }
 

@@ -5,6 +5,8 @@ import static org.junit.Assert.assertEquals;
 import akka.actor.testkit.typed.javadsl.TestProbe;
 import akka.actor.typed.ActorRef;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -13,7 +15,10 @@ import milena.broker.partition.PartitionReplica.DeleteRecords;
 import milena.broker.partition.PartitionReplica.RecordsDeleted;
 import milena.common.config.LogConfig;
 import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.disk.LogFiles;
+import milena.testing.FileTrees;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.After;
 import org.junit.Before;
@@ -65,6 +70,51 @@ public class DeletedRecordsTest extends JUnitSuite {
       leader.tell(new DeleteRecords(before, Long.MAX_VALUE, probe.getRef()::tell));
       assertEquals(TO_2, probe.receiveMessage());
     }
+  }
+
+  @Test
+  public void deletedRecordsDoNotReturnWithAnOlderPartitionDirectory() throws IOException {
+    for (int deletedBefore : new int[] {2, 5}) { // within the copy, and past its end
+      stopCleanly(leaderOfThree());
+      Path partition = node.files.partitionPath(NAME);
+      Path older = FileTrees.copy(partition, folder.newFolder().toPath().resolve("t-0"));
+      restart(node.files.path());
+      stopAfterDeleting(leaderOfThree(), deletedBefore);
+      node.files.erase(partition);
+      Files.move(older, partition);
+
+      restart(node.files.path());
+      node.leader(0, LogConfig.DEFAULT);
+      assertEquals(deletedBefore, node.view(0).log().logStartOffset());
+      restart(folder.newFolder().toPath());
+    }
+  }
+
+  @Test
+  public void theCheckpointOfAnotherTopicDeletesNothing() throws IOException {
+    stopAfterDeleting(leaderOfThree(), 2);
+    LogFiles.writeTopicId(node.files.partitionPath(NAME), new Uuid(8, 8));
+    restart(node.files.path());
+
+    var options = node.directory.firstOpening(NAME, new Uuid(8, 8), Integer.MAX_VALUE);
+    assertEquals(0, options.logStartOffset());
+  }
+
+  private void stopAfterDeleting(ActorRef<Command> leader, long before) throws IOException {
+    TestProbe<RecordsDeleted> probe = node.kit.createTestProbe();
+    leader.tell(new DeleteRecords(before, Long.MAX_VALUE, probe.getRef()::tell));
+    assertEquals(new RecordsDeleted(Errors.NONE.code(), before), probe.receiveMessage());
+    stopCleanly(leader);
+  }
+
+  private void stopCleanly(ActorRef<Command> replica) {
+    node.stop(replica, true);
+    new UpkeepTasks(node.host, node.directory).finish(true, 1);
+  }
+
+  private void restart(Path logDirectory) throws IOException {
+    node.close();
+    node = new Replicas(logDirectory);
   }
 
   private ActorRef<Command> leaderOfThree() {
