@@ -5,6 +5,7 @@ import static org.junit.Assert.assertEquals;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,6 +17,7 @@ import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionLimits;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
+import milena.log.disk.LogFiles;
 import milena.power.Disk;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
@@ -41,6 +43,41 @@ public final class CompactionStory {
 
   public static void encrypted(Disk disk, Random random) throws Exception {
     run(disk, random, "shop-1");
+  }
+
+  /** A step that rewrites an old segment again stores no progress, so only its swap is fsynced. */
+  public static void ofAnOldValue(Disk disk, Random random) throws Exception {
+    LogConfig config =
+        TestSettings.topic(
+            Map.of(
+                "cleanup.policy",
+                "compact",
+                "internal.segment.bytes",
+                1,
+                "min.cleanable.dirty.ratio",
+                0.0));
+    try (LogDirectory directory = LogDirectory.open(disk.root())) {
+      PartitionLog log = open(directory, config);
+      put(log, "k", "old");
+      put(log, "other", "v");
+      put(log, "k", "new");
+      TestBatches.compact(log, log.cleanup().planCompaction(NOW, 2).orElseThrow());
+      log.roll(NOW);
+      log.flush(NOW);
+      Compaction running = log.cleanup().planCompaction(NOW, 3).orElseThrow();
+      running.step(new CompactionLimits(100, bytes -> {}, bytes -> true));
+      log.cleanup().finishStep(running).erase();
+      Path first = disk.root().relativize(LogFiles.path(log.directory(), 0, LogFiles.LOG));
+      disk.promise(
+          "a replaced value is erased",
+          root -> {
+            try (LogDirectory recovered = LogDirectory.open(root)) {
+              open(recovered, config).closeWithoutFlush();
+              assertEquals(0, Files.size(root.resolve(first)));
+            }
+          });
+      log.closeWithoutFlush();
+    }
   }
 
   private static void run(Disk disk, Random random, String keyName) throws Exception {
