@@ -249,7 +249,7 @@ final class LogRecovery {
     long firstBase = segments.get(0).baseOffset();
     updateTierMark(firstBase);
     restoreEarlierEpochs(Math.max(firstBase, verdict.logStart()));
-    epochs = epochs.truncatedTo(logEndOffset).startingAt(verdict.logStart());
+    epochs = epochs.truncatedTo(logEndOffset).startingAt(epochsStart());
     recoveryPoint =
         options.cleanShutdown() ? logEndOffset : Math.min(options.recoveryPoint(), logEndOffset);
     if (mark.exists()) {
@@ -257,6 +257,17 @@ final class LogRecovery {
       recoveryPoint = Math.max(recoveryPoint, firstBase);
     }
     recoverProducers(firstInDoubt);
+  }
+
+  /**
+   * An older copy keeps the epoch of its record before the high watermark, even if that record is
+   * deleted: only that epoch shows that the copy's later records were never committed.
+   */
+  private long epochsStart() {
+    return replica
+        .filter(facts -> verdict.incomplete().isPresent() && facts.committedEpoch() >= 0)
+        .map(facts -> Math.min(verdict.logStart(), facts.highWatermark() - 1))
+        .orElse(verdict.logStart());
   }
 
   private void updateTierMark(long firstBase) throws IOException {
