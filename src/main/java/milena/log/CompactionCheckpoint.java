@@ -25,16 +25,29 @@ final class CompactionCheckpoint {
   private final Path file;
   private CompactionProgress current;
 
-  /**
-   * @param cleanedUpTo from Kafka's checkpoint. If it is ahead of the file, then Kafka or an
-   *     earlier release may have removed anything below it.
-   */
-  CompactionCheckpoint(Path directory, boolean hasFile, long cleanedUpTo) throws IOException {
+  CompactionCheckpoint(Path directory, boolean hasFile) throws IOException {
     file = directory.resolve(LogFiles.COMPACTION);
     current = hasFile ? read(file) : CompactionProgress.NONE;
-    if (cleanedUpTo > current.compactedTo()) {
-      current = current.compacted(cleanedUpTo, cleanedUpTo).removed(cleanedUpTo);
+  }
+
+  /**
+   * Takes the offset in Kafka's checkpoint, and returns where compaction continues. If that offset
+   * is ahead of the file, then Kafka or an earlier release may have removed anything below it, or
+   * the log is an older copy that is not compacted so far.
+   */
+  long reconcile(long cleanedUpTo, long logEnd) throws IOException {
+    long end = Math.min(cleanedUpTo, logEnd);
+    long known = current.compactedTo();
+    if (end <= known) {
+      return end;
     }
+    CompactionProgress assumed = current.compacted(end, end).removed(end);
+    if (current.hasBegun() || cleanedUpTo > logEnd) {
+      store(assumed);
+      return known;
+    }
+    current = assumed; // the next opening assumes the same, even on a full disk
+    return end;
   }
 
   private static CompactionProgress read(Path file) throws IOException {

@@ -64,6 +64,7 @@ final class LogRecovery {
   LogVerdict verdict;
   long logEndOffset;
   long recoveryPoint;
+  long cleanedUpTo;
 
   /** Start offset of the first damage that was kept, -1 if there is none. */
   long damagedFrom = -1;
@@ -109,8 +110,7 @@ final class LogRecovery {
         files.has(LogFiles.SEGMENT_LIST) ? SegmentList.read(directory) : SegmentList.Content.NONE;
     snapshots = new ProducerSnapshots(directory, files.snapshots());
     mark = files.has(LogFiles.TIER_MARK) ? TierMark.read(directory) : TierMark.none(directory);
-    compaction =
-        new CompactionCheckpoint(directory, files.has(LogFiles.COMPACTION), options.cleanedUpTo());
+    compaction = new CompactionCheckpoint(directory, files.has(LogFiles.COMPACTION));
     FoundLog.Markers markers =
         new FoundLog.Markers(
             mark.exists() ? OptionalLong.of(mark.logStart()) : OptionalLong.empty(),
@@ -134,6 +134,7 @@ final class LogRecovery {
     } else {
       resume(firstInDoubt);
     }
+    cleanedUpTo = compaction.reconcile(options.cleanedUpTo(), logEndOffset);
     list = SegmentList.open(directory, listed, verdict.logStart(), segments);
     if (markers.epochs().isEmpty() && found.bytes() > 0) {
       epochs.write(directory.resolve(LogFiles.LEADER_EPOCHS));
@@ -286,7 +287,9 @@ final class LogRecovery {
   }
 
   private boolean mayHaveGaps() {
-    return config.compaction().enabled() || compaction.current().hasBegun();
+    return config.compaction().enabled()
+        || options.cleanedUpTo() > 0
+        || compaction.current().hasBegun();
   }
 
   /**

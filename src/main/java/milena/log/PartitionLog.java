@@ -145,7 +145,7 @@ public final class PartitionLog implements Closeable {
             epochs,
             mark,
             recovered.compaction,
-            Math.min(options.cleanedUpTo(), recovered.logEndOffset));
+            recovered.cleanedUpTo);
     this.source = new LogSource(tail, status, epochs, producers, recovered.compaction);
     this.truncation =
         new LogTruncation(

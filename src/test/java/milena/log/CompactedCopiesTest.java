@@ -106,6 +106,22 @@ public class CompactedCopiesTest extends JUnitSuite {
   }
 
   @Test
+  public void anOlderCopyOfALogTakesNoCreditFromTheCleanersCheckpoint() throws Exception {
+    begin(0);
+    write("deleted", "1");
+    catchUp(1);
+    write("deleted", null);
+    fillAndCompact(Long.MAX_VALUE);
+    fillAndCompact(Long.MAX_VALUE);
+
+    logs[1].close();
+    long cleaned = logs[0].cleanup().cleanedUpTo();
+    open(1, new PartitionLog.OpenOptions(1, 0, cleaned, true, Integer.MAX_VALUE));
+
+    catchUp(1);
+  }
+
+  @Test
   public void tombstonesStayForACopyThatIsBehindButReplacedValuesGo() throws Exception {
     begin(0);
     write("deleted", null);

@@ -49,7 +49,7 @@ public class LogTailTest extends JUnitSuite {
             epochs,
             new ProducerStates(),
             snapshots,
-            new CompactionCheckpoint(directory, false, 0),
+            new CompactionCheckpoint(directory, false),
             0,
             NOW);
   }
