@@ -21,6 +21,9 @@ import milena.replication.SettingsLease;
  * MetadataRollbacks}.
  */
 final class BrokerHistory {
+  /** Long after the faults. While the metadata keep changing, some broker always lags behind. */
+  private static final long ALLOCATIONS_UNTIL_MS = 15_000;
+
   private final SimulatedBroker broker;
   private final ReplicationWorld world;
   private final List<Path> directories;
@@ -119,7 +122,7 @@ final class BrokerHistory {
 
   private void allocateProducerIds() {
     long epoch = broker.brokerEpoch();
-    if (!broker.image().topics().isEmpty()) {
+    if (!broker.image().topics().isEmpty() && world.nowMs() < ALLOCATIONS_UNTIL_MS) {
       send(
           world.bug == Bug.ALLOCATE_IDS_UNCHECKED ? null : applied(),
           there ->
