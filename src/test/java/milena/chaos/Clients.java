@@ -89,13 +89,18 @@ final class Clients {
    * @param perSecond how many records it sends
    */
   void startProducer(long seed, int perSecond) {
-    producing.add(start(history, "chaos-producer", () -> produce(new Random(seed), perSecond)));
+    startProducer(seed, perSecond, Map.of());
   }
 
-  private void produce(Random random, int perSecond) {
+  void startProducer(long seed, int perSecond, Map<String, Object> settings) {
+    producing.add(
+        start(history, "chaos-producer", () -> produce(new Random(seed), perSecond, settings)));
+  }
+
+  private void produce(Random random, int perSecond, Map<String, Object> settings) {
     while (produce) {
       int number = producers.incrementAndGet();
-      Map<String, Object> config = new HashMap<>();
+      Map<String, Object> config = new HashMap<>(settings);
       config.put("bootstrap.servers", servers);
       config.put("compression.type", CODECS.get(number % CODECS.size()));
       config.put("reconnect.backoff.max.ms", 500);

@@ -64,7 +64,11 @@ public class PausedVoterIT extends JUnitSuite {
       try (Admin admin = admin(cluster.bootstrapServers())) {
         admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) NODES))).all().get();
         Clients clients = new Clients(cluster.bootstrapServers(), history, partitions);
-        clients.startProducer(seeds.seed(), 200);
+        // Otherwise the Java producer may send later batches to the successor while one waits at
+        // the paused leader. A broker remembers five batches, and rejects that one until it
+        // expires.
+        clients.startProducer(
+            seeds.seed(), 200, Map.of("max.in.flight.requests.per.connection", 1));
         clients.startMember("readers", "member", seeds.seed());
         awaitTogether(admin);
         pause(1, cluster, admin, cluster.node(quorum(admin).leaderId()));
