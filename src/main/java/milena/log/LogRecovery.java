@@ -407,10 +407,10 @@ final class LogRecovery {
    * Whether batches are missing between a segment and the next, for instance because the next one
    * reached the disk first. In compacted logs, gaps after fsynced segments are normal.
    */
-  private boolean isFollowedByHole(int i) {
+  private boolean isFollowedByHole(int i) throws IOException {
     return i < segments.size() - 1
         && segments.get(i + 1).baseOffset() > Math.max(logEndOffset, options.recoveryPoint())
-        && (!mayHaveGaps() || segments.get(i).isMarkedUnforced());
+        && (!mayHaveGaps() || segments.get(i).mayHaveLostItsEnd());
   }
 
   private void cutFrom(int index) throws IOException {

@@ -63,6 +63,22 @@ public class CompactedCopiesTest extends JUnitSuite {
   }
 
   @Test
+  public void aCrashCutsNothingOffACopyWhoseUnflushedSegmentsEndInGaps() throws Exception {
+    begin(0);
+    for (int i = 0; i < 20; i++) {
+      write("kept" + i, "v");
+      write("replaced", "v" + i);
+    }
+    compact(leader, Long.MAX_VALUE);
+    catchUp(1);
+
+    logs[1].closeWithoutFlush();
+    open(1, new PartitionLog.OpenOptions(0, 0, 0, false, Integer.MAX_VALUE));
+
+    assertEquals(logs[leader].logEndOffset(), logs[1].logEndOffset());
+  }
+
+  @Test
   public void aCopyThatNeedsNoRemovedRecordContinuesAfterARestartWithAnotherLeader()
       throws Exception {
     writeAndRemoveATombstone();

@@ -3,6 +3,7 @@ package milena.log.segment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -352,18 +353,24 @@ public final class Segment implements SegmentFacts {
 
   /**
    * Notes that a power loss may take this segment's end. In a compacted log, recovery can't tell
-   * that from the gap alone.
+   * that from the gap alone. The mark holds the size, since a follower also rolls at real gaps.
    */
   public void markUnforced() throws IOException {
-    Files.write(unforcedMark(), new byte[0]);
+    Files.write(unforcedMark(), encodedSize(stagedSize()));
   }
 
   private Path unforcedMark() {
     return file.path().resolveSibling(LogFiles.name(baseOffset, LogFiles.UNFORCED));
   }
 
-  public boolean isMarkedUnforced() {
-    return Files.exists(unforcedMark());
+  private static byte[] encodedSize(int size) {
+    return (size + "\n").getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** Whether the segment was not fsynced, and its mark doesn't show that it is whole. */
+  public boolean mayHaveLostItsEnd() throws IOException {
+    return Files.exists(unforcedMark())
+        && !Arrays.equals(Files.readAllBytes(unforcedMark()), encodedSize(size()));
   }
 
   @Override
