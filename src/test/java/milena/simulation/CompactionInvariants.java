@@ -126,7 +126,8 @@ final class CompactionInvariants {
     long start = view.log().logStartOffset();
     long from = readsRemoteRecords(view) ? start : Math.max(start, view.log().localStartOffset());
     Map<String, Keyed> served = new HashMap<>();
-    for (Keyed each : new ReplicaReader(replica).readCommitted(from)) {
+    List<Keyed> records = new ReplicaReader(replica).readCommitted(from);
+    for (Keyed each : records) {
       require(history.has(each), "OnlyCommitted", "%s serves %s", replica, each);
       require(!history.isAborted(each), "Atomic", "%s serves the aborted %s", replica, each);
       // A restarted replica may go by a marker above its high watermark, if the outcome stands.
@@ -147,16 +148,16 @@ final class CompactionInvariants {
             replica,
             found,
             latest);
-      } else if (latest.offset() < start) {
+      } else if (latest.offset() < start || latest.offset() >= from) {
+        // A power loss may take the log start offset back to records that retention has deleted.
+        boolean isOldest = records.isEmpty() || latest.offset() < records.get(0).offset();
         require(
-            hasExpired(replica, history.timestampMsAt(latest.offset())),
-            "OnlyExpiredGoes",
-            "%s lacks %s",
+            isOldest && hasExpired(replica, history.timestampMsAt(latest.offset())),
+            latest.offset() < start ? "OnlyExpiredGoes" : "LatestValue",
+            "%s serves %s for %s",
             replica,
+            found,
             latest);
-      } else {
-        require(
-            latest.offset() < from, "LatestValue", "%s serves %s for %s", replica, found, latest);
       }
     }
   }
@@ -247,23 +248,36 @@ final class CompactionInvariants {
     for (SimulatedBroker broker : world.brokers()) {
       require(broker.isUp(), "ServesAgain", "%s", broker);
       List<Problem> alerts = new ArrayList<>(alertsOf(broker));
-      boolean reportsCopies = alerts.stream().anyMatch(each -> each.text().contains("-truncated"));
       for (ReplicaDriver replica : broker.replicas()) {
-        CommittedHistory history = histories.get(replica.partition);
-        for (var kept : replica.files.setAsideByDirectory().entrySet()) {
-          boolean isOnlyCopy = !kept.getValue().stream().allMatch(history::has);
-          boolean isElsewhere = kept.getValue().stream().anyMatch(each -> lacks(replica, each));
-          require(
-              isOnlyCopy || isElsewhere && reportsCopies,
-              "SetAsideGoes",
-              "%s keeps %s",
-              replica,
-              kept);
-          alerts.removeIf(each -> each.text().contains("/" + kept.getKey()));
-        }
+        replica
+            .files
+            .setAsideByDirectory()
+            .forEach(
+                (name, records) -> {
+                  if (!records.isEmpty()) {
+                    mustBeNeeded(replica, name, records);
+                    alerts.removeIf(each -> each.text().contains("/" + name));
+                  }
+                });
       }
       require(alerts.isEmpty(), "NoFalseAlert", "%s", alerts);
     }
+  }
+
+  private void mustBeNeeded(ReplicaDriver replica, String directory, List<Entry> records) {
+    boolean isOnlyCopy = !records.stream().allMatch(histories.get(replica.partition)::has);
+    boolean isElsewhere = records.stream().anyMatch(each -> lacks(replica, each));
+    // One alert stands for all of a broker's directories.
+    boolean isReported =
+        alertsOf(replica.broker).stream()
+            .anyMatch(each -> each.kind() == Problem.Kind.DATA_AT_RISK);
+    require(
+        isOnlyCopy || isElsewhere && isReported,
+        "SetAsideGoes",
+        "%s keeps %s in %s",
+        replica,
+        records,
+        directory);
   }
 
   /** Whether the replica has moved to another broker, or has left the offset to remote storage. */
