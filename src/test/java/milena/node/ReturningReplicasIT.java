@@ -445,6 +445,7 @@ public class ReturningReplicasIT extends JUnitSuite {
     Files.write(data(node).resolve(SEGMENT), Arrays.copyOf(bytes, size));
     Files.writeString(
         data(node).resolve("replication-offset-checkpoint"), "0\n1\nt 0 " + checkpoint + "\n");
+    Files.deleteIfExists(data(node).resolve("milena.committed-epochs"));
   }
 
   @Test

@@ -562,17 +562,30 @@ public class ReplicaRecoveryScriptTest extends JUnitSuite {
         3, () -> cluster.disk(1).failOpensOf("milena.committed-epochs.tmp"));
   }
 
+  @Test
+  public void anOlderCopyShowsNoUncommittedRecordsAfterOnlyTheEpochCheckpointWasWritten() {
+    restoreCopyWithUncommittedRecords(
+        3,
+        () -> {
+          cluster.awaitIsr(1, 2);
+          cluster.awaitUpkeep();
+          cluster.disk(1).failOpensOf("replication-offset-checkpoint.tmp");
+          cluster.write(2);
+        });
+  }
+
   private void restoreCopyWithUncommittedRecords(int uncommitted, Runnable afterReturn) {
     cluster.create(2, Map.of());
     List<Entry> first = cluster.write(2);
     cluster.writeUncommittedAndCrash(uncommitted);
     Snapshot copy = cluster.snapshot(1, false);
     cluster.awaitLeader(2);
-    List<Entry> committed = concat(first, cluster.write(2));
+    cluster.write(2);
     cluster.start(1);
     afterReturn.run();
     cluster.awaitIsr(1, 2);
     cluster.awaitUpkeep();
+    List<Entry> committed = cluster.records(2);
     cluster.crash(1);
     cluster.restorePartition(copy);
 

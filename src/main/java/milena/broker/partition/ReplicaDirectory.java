@@ -433,6 +433,15 @@ public final class ReplicaDirectory {
     return CommittedEpoch.decode(encoded, topicId, highWatermark(name));
   }
 
+  /** Makes the two checkpoints agree again, if a crash has come between their writes. */
+  void completeHighWatermark(TopicPartition name, Uuid topicId) {
+    long encoded = checkpoint(Checkpoint.COMMITTED_EPOCH, name);
+    long newest = CommittedEpoch.newestHighWatermark(encoded, topicId, highWatermark(name));
+    if (newest > highWatermark(name)) {
+      note(Checkpoint.HIGH_WATERMARK, name, newest);
+    }
+  }
+
   void noteHighWatermark(TopicPartition name, Uuid topicId, long offset, LeaderEpochs history) {
     int epoch = history.epochOf(offset - 1);
     if (epoch < 0 && offset == highWatermark(name)) {

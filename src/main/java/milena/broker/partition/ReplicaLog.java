@@ -179,6 +179,7 @@ final class ReplicaLog {
             ? directory.reopening(name, topicId, host.producerIdExpirationMs())
             : directory.firstOpening(name, topicId, host.producerIdExpirationMs());
     tried = true;
+    directory.completeHighWatermark(name, topicId);
     Optional<ReplicaFacts> facts = Optional.of(facts(image));
     PartitionLog opened =
         PartitionLog.open(dir, name, topicId, config, options, facts, host.nowMs());

@@ -117,6 +117,7 @@ final class ReplicaRecovery {
     ReplicaDirectory directory = handle.directory();
     long noted = directory.highWatermark(handle.name());
     if (Math.max(noted, directory.saved(Checkpoint.HIGH_WATERMARK, handle.name())) > logEnd) {
+      directory.lower(Checkpoint.COMMITTED_EPOCH, handle.name(), 0); // it names the old offset
       directory.lower(Checkpoint.HIGH_WATERMARK, handle.name(), Math.min(noted, logEnd));
     }
   }

@@ -10,6 +10,9 @@ import org.apache.kafka.common.Uuid;
  * upper half of the number shows which topic and high watermark the epoch belongs to.
  */
 public final class CommittedEpoch {
+  /** More offsets than a partition commits between two checkpoints. */
+  private static final long AHEAD_MAX = 1 << 24;
+
   private CommittedEpoch() {}
 
   /** Returns 0 for the unknown epoch, -1. */
@@ -20,6 +23,17 @@ public final class CommittedEpoch {
   /** Returns -1 unless the number was encoded for this topic and high watermark. */
   public static int decode(long encoded, Uuid topicId, long highWatermark) {
     return encoded != 0 && encoded >>> 32 == tag(topicId, highWatermark) ? (int) encoded : -1;
+  }
+
+  /**
+   * Returns the high watermark that the number was encoded for, if that is a later one than the
+   * checkpointed one. The epoch's file is written first, so a crash may leave it ahead.
+   */
+  public static long newestHighWatermark(long encoded, Uuid topicId, long checkpointed) {
+    long ahead = (tag(topicId, encoded >>> 32) - checkpointed) & Integer.MAX_VALUE;
+    return encoded != 0 && checkpointed > 0 && ahead < AHEAD_MAX
+        ? checkpointed + ahead
+        : checkpointed;
   }
 
   private static long tag(Uuid topicId, long highWatermark) {
