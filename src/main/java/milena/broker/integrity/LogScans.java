@@ -45,6 +45,9 @@ final class LogScans {
   private final Map<PartitionHandle, Flaw> flaws = new HashMap<>();
   private final Map<PartitionHandle, List<StrayBatches>> strays = new HashMap<>();
 
+  /** Since when each of those is reported. A file's own time is that of its last record. */
+  private final Map<StrayBatches, Long> straysSinceMs = new HashMap<>();
+
   /** Flaws of this round. A truncation may have caused them, so the next round confirms them. */
   private final Map<PartitionHandle, Flaw> suspected = new HashMap<>();
 
@@ -52,6 +55,7 @@ final class LogScans {
   private final Map<PartitionHandle, LogScan> requested = new HashMap<>();
 
   private long round;
+  private long nowMs;
 
   LogScans(PartitionRegistry registry, long periodMs) {
     this.registry = registry;
@@ -72,8 +76,10 @@ final class LogScans {
     return strays;
   }
 
-  void runRound() {
+  void runRound(long nowMs) {
     round++;
+    this.nowMs = nowMs;
+    straysSinceMs.keySet().retainAll(strays.values().stream().flatMap(List::stream).toList());
     flaws.putAll(suspected);
     suspected.clear();
     flaws.entrySet().removeIf(each -> !persists(each.getKey(), each.getValue()));
@@ -218,9 +224,9 @@ final class LogScans {
     try {
       for (StrayBatches stray :
           StrayBatches.in(replica.directory().partitionPath(replica.view().name()))) {
-        if (isFetchedAgain(replica, stray)) {
+        if (isSuperseded(replica, stray)) {
           Files.delete(stray.file());
-          LOG.info("Deleted {}: the replica has these records again.", stray.file());
+          LOG.info("Deleted {}: its records were fetched again, or have expired.", stray.file());
         } else {
           kept.add(stray);
         }
@@ -235,11 +241,16 @@ final class LogScans {
     }
   }
 
-  private static boolean isFetchedAgain(PartitionHandle replica, StrayBatches stray) {
+  /** A later start may be a loss, so an operator first gets some days to read the records. */
+  private boolean isSuperseded(PartitionHandle replica, StrayBatches stray) {
     PartitionView view = replica.view();
-    return stray.firstOffset() >= view.log().logStartOffset()
-        && SetAsideCleanup.hasSameHistory(view, stray)
-        && SetAsideCleanup.isIntact(
-            view.log(), stray, SetAsideCleanup.mayBeCompacted(replica, stray));
+    long start = view.log().logStartOffset();
+    boolean isOld =
+        nowMs - straysSinceMs.merge(stray, nowMs, Math::min) > SetAsideCleanup.MIN_AGE_MS;
+    return (isOld || stray.firstOffset() >= start)
+        && (stray.lastOffset() < start
+            || SetAsideCleanup.hasSameHistory(view, stray)
+                && SetAsideCleanup.isIntact(
+                    view.log(), stray, SetAsideCleanup.mayBeCompacted(replica, stray)));
   }
 }

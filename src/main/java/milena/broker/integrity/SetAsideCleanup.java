@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SetAsideCleanup {
   /** The time that an operator has to read records, even if retention has passed their offsets. */
-  private static final long MIN_AGE_MS = Duration.ofDays(7).toMillis();
+  static final long MIN_AGE_MS = Duration.ofDays(7).toMillis();
 
   private static final int STEP_BYTES = 1 << 20;
   private static final Logger LOG = LoggerFactory.getLogger(SetAsideCleanup.class);

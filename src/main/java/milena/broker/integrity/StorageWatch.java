@@ -58,7 +58,7 @@ public final class StorageWatch {
 
   /** Call it once a second. Blocks. */
   public void check(ClusterImage image, long nowMs) {
-    scans.runRound();
+    scans.runRound(nowMs);
     Map<String, Problem> now = new HashMap<>();
     scans.flaws().forEach((replica, flaw) -> now.put("damage " + replica, of(replica, flaw)));
     scans.strays().forEach((replica, files) -> now.put("cut " + replica, of(replica, files)));

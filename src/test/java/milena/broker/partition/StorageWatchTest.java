@@ -186,6 +186,24 @@ public class StorageWatchTest extends JUnitSuite {
   }
 
   @Test
+  public void deletesCutOffBatchesBelowTheLogStartAfterAWeek() throws IOException {
+    Path expired = Files.createFile(LogFiles.path(log, 0, ".1.7.log-stray"));
+    Path retained = Files.createFile(LogFiles.path(log, 1, ".2.7.log-stray"));
+    var deleted = node.kit.<PartitionReplica.RecordsDeleted>createTestProbe();
+    node.awaitHandle(0)
+        .replica()
+        .tell(new PartitionReplica.DeleteRecords(2, Long.MAX_VALUE, deleted.ref()::tell));
+    deleted.receiveMessage();
+    afterTheNextScan();
+    assertTrue(Files.exists(expired));
+
+    node.nowMs.addAndGet(Duration.ofDays(8).toMillis());
+    afterTheNextScan();
+    assertTrue(Files.notExists(expired));
+    assertTrue(Files.exists(retained));
+  }
+
+  @Test
   public void deletesSetAsideRecordsOnlyIfTheLogHasThemIntact() throws IOException {
     Path replaced = setAside(1);
     Path onlyCopy = setAside(2);
