@@ -81,7 +81,11 @@ final class CompactionFaults {
     in(
         300 + random.nextInt(300),
         () -> {
-          restart(random.nextBoolean() ? anyLeader() : world.anyBroker(), ms);
+          SimulatedBroker broker = random.nextBoolean() ? anyLeader() : world.anyBroker();
+          // After a loss, the comparison of logs waits only a limited time for the last copy.
+          if (!world.hasLostFiles() || othersHaveAll(broker)) {
+            restart(broker, ms);
+          }
           changePolicy(COMPACTING.get(random.nextInt(2)));
           in(ms - 1_500, this::changePolicy);
           in(ms - 1_200, () -> IntStream.range(0, world.partitions()).forEach(this::reassign));
@@ -112,7 +116,7 @@ final class CompactionFaults {
 
   private void loseRecords() {
     SimulatedBroker broker = world.anyBroker();
-    if (!IntStream.range(0, world.partitions()).allMatch(each -> hasOtherCopy(each, broker))) {
+    if (!othersHaveAll(broker)) {
       return;
     }
     broker.losePower();
@@ -124,9 +128,14 @@ final class CompactionFaults {
     broker.startIn(20 + random.nextInt(1_000));
   }
 
+  private boolean othersHaveAll(SimulatedBroker broker) {
+    return IntStream.range(0, world.partitions()).allMatch(each -> hasOtherCopy(each, broker));
+  }
+
   private boolean hasOtherCopy(int partition, SimulatedBroker broker) {
     return world.decided(partition).isr().stream()
-        .anyMatch(id -> id != broker.id && !world.broker(id).hasUnreportedLoss());
+        .map(world::broker)
+        .anyMatch(other -> other != broker && other.isUp() && !other.hasUnreportedLoss());
   }
 
   private void disturb() {
