@@ -15,12 +15,15 @@ import milena.common.config.LogConfig;
 import milena.common.config.TestSettings;
 import milena.log.compaction.Compaction;
 import milena.log.compaction.CompactionLimits;
+import milena.log.compaction.CompactionProgress;
 import milena.log.disk.LogDirectory;
 import milena.log.disk.LogDirectory.Checkpoint;
 import milena.log.disk.LogFiles;
+import milena.log.segment.LeaderEpochs;
 import milena.power.Disk;
 import milena.record.AppendOrigin;
 import milena.record.BatchBuilder;
+import milena.record.RecordBatch;
 import milena.record.RecordBatches;
 import milena.record.RecordCursor;
 import org.apache.kafka.common.TopicPartition;
@@ -74,6 +77,29 @@ public final class CompactionStory {
             try (LogDirectory recovered = LogDirectory.open(root)) {
               open(recovered, config).closeWithoutFlush();
               assertEquals(0, Files.size(root.resolve(first)));
+            }
+          });
+      log.closeWithoutFlush();
+    }
+  }
+
+  /** If the copy forgot what its source had removed, its own followers would miss that. */
+  public static void ofACopy(Disk disk, Random random) throws Exception {
+    var source = new CompactedHistory(new CompactionProgress(9, 9, 5, 0), LeaderEpochs.EMPTY);
+    try (LogDirectory directory = LogDirectory.open(disk.root())) {
+      PartitionLog log = open(directory, LogConfig.DEFAULT);
+      ByteBuffer batch = TestBatches.plain(NOW, "v");
+      RecordBatch.at(batch, 0).assign(9, 0);
+      log.appendAsFollower(batch, source, 0, NOW);
+      log.writeStaged();
+      log.flush(NOW);
+      disk.promise(
+          "a flushed copy",
+          root -> {
+            try (LogDirectory recovered = LogDirectory.open(root)) {
+              PartitionLog copy = open(recovered, LogConfig.DEFAULT);
+              copy.closeWithoutFlush();
+              assertEquals(source.progress(), copy.cleanup().progress());
             }
           });
       log.closeWithoutFlush();

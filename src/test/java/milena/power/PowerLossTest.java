@@ -49,6 +49,7 @@ public class PowerLossTest extends JUnitSuite {
   private static final Story RETENTION = LogStory::withRetention;
   private static final Story COMPACTION = LogStory::withCompaction;
   private static final Story OLD_VALUE = CompactionStory::ofAnOldValue;
+  private static final Story COMPACTED_COPY = CompactionStory::ofACopy;
   private static final Story FORMER_LEADER = LogStory::ofAFormerLeader;
   private static final Story JOURNALED = LogStory::withJournal;
   private static final Story DELETED = LogStory::ofADeletedTopic;
@@ -108,6 +109,7 @@ public class PowerLossTest extends JUnitSuite {
   @Test
   public void aCompactionLosesNoValueAndBringsNoDeletedOneBack() throws Exception {
     check(steps(OLD_VALUE, 0), 10);
+    check(steps(COMPACTED_COPY, 0), 10);
     for (int i = 0; i < Cases.of(2 * EFFORT); i++) {
       check(steps(CompactionStory::plain, seeds.seed() + i), 80);
       check(steps(CompactionStory::encrypted, seeds.seed() + i), 80);
@@ -190,8 +192,19 @@ public class PowerLossTest extends JUnitSuite {
       }
       for (Story story :
           List.of(
-              TIERED, SET_ASIDE, MARKERS, IMPORTED, LEADING, FOLLOWING, SERVED, STORED, BACKED_UP,
-              COMMITTED, ALONE, OLD_VALUE)) {
+              TIERED,
+              SET_ASIDE,
+              MARKERS,
+              IMPORTED,
+              LEADING,
+              FOLLOWING,
+              SERVED,
+              STORED,
+              BACKED_UP,
+              COMMITTED,
+              ALONE,
+              OLD_VALUE,
+              COMPACTED_COPY)) {
         prove(unproven, steps(story, 0), round);
       }
     }
