@@ -16,7 +16,6 @@ import milena.it.fixture.ToolProcess;
 import milena.log.disk.RunMark;
 import milena.metadata.ImageSource;
 import milena.metadata.PartitionImage;
-import milena.testing.SideBySide;
 import milena.testing.Slow;
 import milena.testkit.MilenaCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,7 +35,6 @@ import org.junit.Rule;
 import org.junit.Test;
 import org.junit.experimental.categories.Category;
 import org.junit.rules.TemporaryFolder;
-import org.junit.runner.RunWith;
 import org.scalatestplus.junit.JUnitSuite;
 
 /**
@@ -44,7 +42,6 @@ import org.scalatestplus.junit.JUnitSuite;
  * the same partitions as before; after a crash of the machine it may not (KIP-966). Node 1 is the
  * controller; the replicas are on 2 and 3.
  */
-@RunWith(SideBySide.class)
 @Category(Slow.class)
 public class EligibleReplicasIT extends JUnitSuite {
   private static final TopicPartition PARTITION = new TopicPartition("kept", 0);
